@@ -88,7 +88,7 @@ abstract class BacklogFixture extends ConnectorFixture {
         device.sync().stop();
     }
 
-    private List<Value> onDevice(String query) {
+    List<Value> onDevice(String query) {
         try (Execution execution = device.execute(query, Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
             return execution.rest().stream().<Value>map(row -> row.value()).toList();
         }

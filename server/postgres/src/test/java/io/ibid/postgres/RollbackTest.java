@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.postgres.retry.SetAsideWrites;
@@ -198,7 +199,9 @@ class RollbackTest extends BacklogFixture {
                 .isZero();
         sql("UPDATE stock SET note = 'lost'; INSERT INTO stock VALUES (9)");
         if (losesPush) {
+            settle();
             sell(1, 7);
+            write("UPDATE stock SET note = 'till' WHERE _id = 2");
         }
         settle();
         postgres.sql("postgres", Files.readString(dump));
@@ -206,7 +209,11 @@ class RollbackTest extends BacklogFixture {
         if (losesPush) {
             assertHalts("PostgreSQL lacks changes");
             resync(Connector.Keep.POSTGRES);
-            assertListed("{'id':1,'n':-7}");
+            assertListed("{'id':1,'n':-7}", "{'id':2,'note':'till'}");
+            assertStock("(1,100,old)", "(2,100,old)", "(3,100,old)");
+            retryAll();
+            assertStock("(1,93,old)", "(2,100,till)", "(3,100,old)");
+            return;
         }
         settle();
 
@@ -483,6 +490,88 @@ class RollbackTest extends BacklogFixture {
 
         assertStock("(2,100,office)", "(3,100,old)");
         assertListed("{'id':2}");
+    }
+
+    @Test
+    void no_retry_reverts_what_the_backend_has_written_between_a_rollback_and_its_resync() throws Exception {
+        sell(1, 1);
+        step(ConnectorTask.Kind.PUSH);
+        postgres.snapshot();
+        write("UPDATE stock SET note = 'till' WHERE _id < 3", "DELETE FROM stock WHERE _id = 3");
+        settle();
+        rollBackPostgres();
+        sql("UPDATE stock SET note = 'office' WHERE id > 1");
+        step(ConnectorTask.Kind.MONITOR);
+        step(ConnectorTask.Kind.MONITOR);
+
+        connectors.resync("shop", Connector.Keep.POSTGRES);
+        step(ConnectorTask.Kind.PULL); // before the heartbeat by which this test settles
+        settle();
+        retryAll();
+
+        assertStock("(1,99,till)", "(2,100,office)", "(3,100,office)");
+        assertListed("{'id':2,'note':'till'}", "{'id':3}");
+    }
+
+    @Test
+    @Tag("long")
+    void keeping_ibid_counts_the_returning_shares_of_an_evicted_counter_once() throws Exception {
+        sell(1, 1);
+        settle();
+        dql("EVICT FROM stock WHERE _id = 1");
+        sql("UPDATE stock SET note = 'office' WHERE id = 1");
+        settle();
+        sell(1, 2);
+
+        resync(Connector.Keep.IBID);
+
+        assertStock("(1,97,office)", "(2,100,old)", "(3,100,old)");
+        assertListed();
+    }
+
+    @Test
+    void a_deletion_that_returns_as_a_husk_is_listed_and_does_not_stall_the_push() throws Exception {
+        backUp(true);
+        write("INSERT INTO stock DOCUMENTS ({'_id': 4})");
+        settle();
+        sql("UPDATE stock SET note = 'office' WHERE id = 4");
+        settle();
+        offline("DELETE FROM stock WHERE _id = 4");
+        deliver();
+        waiting()
+                .untilTrue(() ->
+                        !onDevice("SELECT * FROM stock WHERE note = 'office'").isEmpty());
+        disconnect();
+        reopen(backup);
+        write();
+
+        resync(Connector.Keep.POSTGRES);
+
+        assertStock("(1,100,old)", "(2,100,old)", "(3,100,old)", "(4,0,office)");
+        assertListed("{'id':4}");
+    }
+
+    @Test
+    @Tag("long")
+    void a_second_deletion_does_not_list_the_values_of_the_husk() throws Exception {
+        sell(1, 1);
+        try (OpenDatabase other = OpenDatabase.open(DatabaseOptions.peer(backup, "demo"))) {
+            OpenDatabase first = device;
+            device = other;
+            other.subscribe("SELECT * FROM stock", Value.Struct.EMPTY);
+            deliver();
+            waiting().untilTrue(() -> onDevice("SELECT * FROM stock").size() == 3);
+            disconnect();
+            sql("UPDATE stock SET note = 'office' WHERE id = 1");
+            settle();
+            write("DELETE FROM stock WHERE _id = 1");
+            device = first;
+        }
+        write("DELETE FROM stock WHERE _id = 1");
+        settle();
+
+        assertStock("(2,100,old)", "(3,100,old)");
+        assertListed();
     }
 
     /** The copy checks the host before each batch, and fails if that is barred. */

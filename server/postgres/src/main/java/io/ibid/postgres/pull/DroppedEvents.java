@@ -4,11 +4,15 @@ import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.postgres.change.ConnectorEvents;
 import io.ibid.postgres.change.WaitingWrite;
+import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.store.ConnectorStore;
 import io.ibid.postgres.waiting.RetryMarker;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A resync that keeps Ibid drops the pending events, because the documents include them. This adds those to the feed again
@@ -18,8 +22,10 @@ final class DroppedEvents {
     private DroppedEvents() {}
 
     /** Must precede the comparison. The next attempt of an interrupted copy adds only the rest. */
-    static void requeue(ConnectorStore store, ConnectorCheckpoint stored, Outbox.Position start)
-            throws InterruptedException {
+    static void requeue(ConnectorSession session, Connection sql, ConnectorCheckpoint stored, Outbox.Position start)
+            throws SQLException, InterruptedException {
+        ConnectorStore store = session.store();
+        ReturnedShares shares = new ReturnedShares(session, sql);
         Unconfirmed pending = new Unconfirmed(store.feed(), stored.confirmed());
         for (Outbox.Position at = start; stored.confirmed().isAfter(at); ) {
             List<ConnectorEvent> batch = new ArrayList<>();
@@ -27,11 +33,13 @@ final class DroppedEvents {
                     stored.confirmed().sequence(),
                     at.sequence() + store.feed().events(at).size());
             at = store.feed().readUpTo(at, last, event -> batch.add(ConnectorEvent.decode(event)));
+            List<ConnectorEvent> surplus = shares.find(batch);
             List<ConnectorEvent> missing = store.feed().read(image -> {
                 pending.catchUp(image);
-                return batch.stream()
+                Stream<ConnectorEvent> outside = batch.stream()
                         .filter(event -> isOutsideDocument(event, image.record(event.key()) == null))
-                        .map(DroppedEvents::checkedByLedger)
+                        .map(DroppedEvents::checkedByLedger);
+                return Stream.concat(outside, surplus.stream())
                         .distinct()
                         .filter(event -> pending.eventsOf(image, event.key()).noneMatch(event::equals))
                         .toList();
@@ -46,8 +54,9 @@ final class DroppedEvents {
     }
 
     private static boolean isOutsideDocument(ConnectorEvent event, boolean isEvicted) {
-        boolean isLosingInsert =
-                event.concurrentInsert() != null && event.writes().isEmpty();
+        // Release 0.5.0 stores a losing insert without its write.
+        boolean isLosingInsert = event.isLosingInsert()
+                || (event.concurrentInsert() != null && event.writes().isEmpty());
         boolean isWrite = RetryMarker.of(event) == null && event.commit() != ConnectorEvents.COPY_COMMIT;
         return isWrite
                 && (isEvicted || isLosingInsert || event.isHusk() || event.origin() == ConnectorEvent.Origin.LOSS);
@@ -55,7 +64,7 @@ final class DroppedEvents {
 
     /** An unconfirmed push may have applied the event, and the push looks for duplicates only among merges. */
     private static ConnectorEvent checkedByLedger(ConnectorEvent event) {
-        return event.origin() == ConnectorEvent.Origin.STORE
+        return event.origin() == ConnectorEvent.Origin.STORE && !event.isLosingInsert()
                 ? new ConnectorEvent(
                         event.commit(),
                         event.key(),

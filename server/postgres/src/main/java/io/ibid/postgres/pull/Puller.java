@@ -96,6 +96,7 @@ public final class Puller implements ConnectorTask {
         if (stored.copy() != null) {
             stored = Reconciler.copy(session, worker, stored);
         }
+        session.store().configuration().clearContact();
         Connection sql = worker.own(session.connect());
         session.reloadTables(sql);
         require(session, session.positions().checkHistory(sql, stored, session.ledger()));

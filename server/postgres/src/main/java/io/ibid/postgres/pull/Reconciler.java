@@ -89,6 +89,9 @@ final class Reconciler implements Copy.Documents {
         if (dropped != null && session.positions().isBehind(sql, dropped.sequence())) {
             session.store().configuration().storeRolledBack(true);
         }
+        if (hasLedger) {
+            session.store().configuration().storeContact(session.ledger().lastContactXid(sql));
+        }
         if (!hasLedger && plan.listsLosses()) {
             revised = revised.withCopy(plan.with(CopyPlan.Undelivered.UNKNOWN));
         }
@@ -113,7 +116,7 @@ final class Reconciler implements Copy.Documents {
             throws SQLException, InterruptedException {
         Outbox.Position dropped = plan().dropped();
         if (dropped != null) {
-            DroppedEvents.requeue(store, stored, dropped);
+            DroppedEvents.requeue(session, ledgerSql, stored, dropped);
         }
         if (mayResume(sql, tables)) {
             replaceRereads(tables);

@@ -1,6 +1,7 @@
 package io.ibid.postgres.pull;
 
 import io.ibid.core.crdt.CounterStarts;
+import io.ibid.core.crdt.Dot;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FieldWrite;
@@ -17,12 +18,16 @@ import io.ibid.postgres.store.CopyPlan;
 import io.ibid.postgres.store.WriteNotes;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
+import io.ibid.postgres.wal.BriefRead;
+import io.ibid.postgres.wal.TableReader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +41,9 @@ final class ResyncLosses {
     private final long expiredBeforeMs;
     private final boolean isAfterRollback;
 
+    /** The rows that nobody has written since the connector's last contact. */
+    private final Set<Value> unchangedIds;
+
     /** Reads the ledger before the write lock is taken. A write that arrives meanwhile is pending, and needs no entry. */
     ResyncLosses(ConnectorSession session, Connection sql, CopyPlan plan, Table table, List<RowImage> rows)
             throws SQLException {
@@ -46,7 +54,15 @@ final class ResyncLosses {
         this.layout = RowConflict.Layout.of(table);
         this.expiredBeforeMs =
                 isExact() ? session.ledger().expiredBeforeMs(session.scheduler().nowMs()) : 0;
-        this.ledger = session.ledger().lookUp(sql, session.feed().read(image -> writesOf(image, rows)));
+        Map<DocumentKey, List<FieldWrite>> writes = session.feed().read(image -> writesOf(image, rows));
+        writes.values().removeIf(List::isEmpty);
+        this.ledger = session.ledger().lookUp(sql, writes);
+        long contact = session.store().configuration().contactXid();
+        List<Value> ids = writes.keySet().stream().map(key -> key.id().value()).toList();
+        Set<Value> unchanged = contact <= 0 || ids.isEmpty()
+                ? null
+                : BriefRead.after(sql, List.of(), () -> TableReader.findUnchanged(sql, table, ids, contact));
+        this.unchangedIds = unchanged == null ? Set.of() : unchanged;
     }
 
     boolean isAfterRollback() {
@@ -58,7 +74,7 @@ final class ResyncLosses {
     }
 
     boolean mayHaveLost(Record record) {
-        return plan.listsLosses() || record.isTombstone();
+        return plan.listsLosses() || !record.isVisible(true);
     }
 
     private Map<DocumentKey, List<FieldWrite>> writesOf(Image image, List<RowImage> rows) {
@@ -88,7 +104,8 @@ final class ResyncLosses {
             Value.@Nullable Struct document,
             Unconfirmed unconfirmed) {
         DocumentKey key = record.key();
-        List<FieldWrite> surviving = session.ledger().survivingWrites(record);
+        List<FieldWrite> all = session.ledger().survivingWrites(record);
+        List<FieldWrite> surviving = plan.listsLosses() || record.isTombstone() ? all : deletionsAmong(all);
         List<FieldWrite> notes =
                 record.isVisible(true) ? WriteNotes.read(session.feed().entries(), head, key) : List.of();
         Map<FieldWrite, PushLedger.Entry> entries = new HashMap<>();
@@ -110,8 +127,37 @@ final class ResyncLosses {
                 && entries.entrySet().stream().anyMatch(each -> each.getValue().covers(each.getKey()));
         List<FieldWrite> lost = isCancelled || isDeletedBefore
                 ? List.of()
-                : LostWrites.find(surviving, notes, unconfirmed.writes(head, key), entries, expiredBeforeMs);
+                : LostWrites.find(
+                        surviving,
+                        notes,
+                        unconfirmed
+                                .eventsOf(head, key)
+                                .flatMap(ResyncLosses::deliveredBy)
+                                .toList(),
+                        entries,
+                        expiredBeforeMs);
         return new RowConflict(layout, row, document, lost, isExact());
+    }
+
+    /** The removal of a field shares its dot with a write to that field. */
+    private static List<FieldWrite> deletionsAmong(List<FieldWrite> writes) {
+        Set<Dot> ofFields = writes.stream()
+                .filter(write -> write.path().depth() > 0)
+                .map(FieldWrite::dot)
+                .collect(Collectors.toSet());
+        return writes.stream().filter(write -> !ofFields.contains(write.dot())).toList();
+    }
+
+    /** The event of a merged husk names the deletion, but does not deliver it. */
+    private static Stream<FieldWrite> deliveredBy(ConnectorEvent event) {
+        boolean isMergedHusk = event.isHusk() && event.origin() == ConnectorEvent.Origin.MERGE;
+        return event.writes().stream()
+                .filter(write -> !isMergedHusk || write.path().depth() > 0);
+    }
+
+    /** Whether the backend may have written a row after its lost writes. */
+    boolean mayBeNewer(DocumentKey key) {
+        return !unchangedIds.contains(key.id().value());
     }
 
     /** Returns the versions of a document before each of these events. */
@@ -136,7 +182,10 @@ final class ResyncLosses {
                 outcome.before(),
                 outcome.after(),
                 isHusk,
-                ConnectorEvent.Origin.MERGE,
+                // No retry repeats a loss.
+                outcome.reason() == RowConflict.Reason.OVERTAKEN_DELETION
+                        ? ConnectorEvent.Origin.LOSS
+                        : ConnectorEvent.Origin.MERGE,
                 writes);
         return RejectionListing.ofResync(plan.startedMs(), table, lost, outcome.reason().message);
     }

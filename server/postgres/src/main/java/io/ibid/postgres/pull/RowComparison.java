@@ -161,6 +161,9 @@ public final class RowComparison {
             Value.@Nullable Struct expected) {
         if (expected != null) {
             documents.unset(key, reread.resetFields());
+        } else if (ConnectedDocuments.document(head, key) == null
+                && unconfirmed.eventsOf(head, key).anyMatch(ConnectorEvent::isHusk)) {
+            return null; // Devices keep a husk's values until the push has listed them.
         }
         ConnectorEvent early = earlyValues(head, table, key, expected);
         documents.write(table, key, early == null ? expected : early.after());
@@ -213,7 +216,10 @@ public final class RowComparison {
                         .findFirst()
                         .orElseGet(() -> record.row().document())
                 : null;
-        return losses.listing(record, conflict.keepingPostgres(beforePending), conflict.undelivered());
+        RowConflict.Outcome outcome = losses.mayBeNewer(record.key())
+                ? conflict.keepingNewerRow(beforePending)
+                : conflict.keepingPostgres(beforePending);
+        return losses.listing(record, outcome, conflict.undelivered());
     }
 
     private List<ConnectorEvent> eventsFor(Image head, Table table, Map<DocumentKey, RowImage> rows) {

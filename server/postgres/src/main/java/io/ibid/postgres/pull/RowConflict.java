@@ -65,6 +65,10 @@ record RowConflict(
         LOST_INSERT("a resync has kept the values of PostgreSQL, which lacks this insert"),
         LOST_UPDATE("a resync has kept the values of PostgreSQL, which lacks this update"),
         LOST_DELETION("a resync has kept the values of PostgreSQL, which lacks this deletion"),
+        OVERTAKEN_UPDATE(
+                "a resync has kept the values of PostgreSQL, which lacks this update, and may have changed the row since"),
+        OVERTAKEN_DELETION(
+                "a resync has kept the values of PostgreSQL, which lacks this deletion, and may have changed the row since"),
         LOST_WITHOUT_ROW("a resync has kept the values of PostgreSQL, which lacks this update and its row"),
         UNVERIFIED("a resync has kept the values of PostgreSQL, and no ledger tells whether these are newer"),
         MAYBE_ROLLED_BACK(
@@ -103,6 +107,25 @@ record RowConflict(
         return isExact
                 ? new Outcome(Reason.LOST_UPDATE, row, wanted)
                 : new Outcome(Reason.UNVERIFIED, unknownWhereChanged(row, wanted), wanted);
+    }
+
+    /** Like {@link #keepingPostgres}, for a row that may be newer than the lost writes. A retry may only add to it. */
+    Outcome keepingNewerRow(Value.@Nullable Struct beforePending) {
+        Outcome lost = keepingPostgres(beforePending);
+        if (lost.reason == Reason.LOST_DELETION) {
+            return new Outcome(Reason.OVERTAKEN_DELETION, row, null);
+        }
+        if (lost.reason != Reason.LOST_UPDATE || row == null || document == null) {
+            return lost;
+        }
+        Map<Path, Value> unseen = new HashMap<>();
+        for (Path path : assignedPaths(document)) {
+            Value present = inRow(path).valueIn(row);
+            if (!(present instanceof Value.Missing) && !ColumnValues.areSame(present, path.valueIn(document))) {
+                unseen.put(inRow(path), ColumnValues.UNKNOWN);
+            }
+        }
+        return unseen.isEmpty() ? lost : new Outcome(Reason.OVERTAKEN_UPDATE, Path.setAll(row, unseen), lost.after);
     }
 
     /** A retry replaces only the values that its write has seen, so it refuses a write from this document. */

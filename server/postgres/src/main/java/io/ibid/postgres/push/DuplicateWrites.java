@@ -54,8 +54,7 @@ final class DuplicateWrites {
 
     private static ConnectorEvent remove(ConnectorEvent event, List<PushLedger.@Nullable Entry> entries) {
         if (isDuplicate(event, entries)) {
-            Value.Struct same = Objects.requireNonNullElse(event.before(), Value.Struct.EMPTY);
-            return new ConnectorEvent(event.commit(), event.key(), same, same, false, event.origin(), event.writes());
+            return withoutChange(event);
         }
         if (event.origin() == ConnectorEvent.Origin.STORE) {
             return event; // a statement is pushed as a whole, and its writes do not name each path
@@ -65,6 +64,11 @@ final class DuplicateWrites {
             duplicates.add(event.writes().get(i), entries.get(i));
         }
         return duplicates.repeated.isEmpty() ? event : duplicates.rest();
+    }
+
+    private static ConnectorEvent withoutChange(ConnectorEvent event) {
+        Value.Struct same = Objects.requireNonNullElse(event.before(), Value.Struct.EMPTY);
+        return new ConnectorEvent(event.commit(), event.key(), same, same, false, event.origin(), event.writes());
     }
 
     /** Whether PostgreSQL has all writes. An event of a copy that has none only repeats PostgreSQL's own earlier values. */
@@ -106,7 +110,11 @@ final class DuplicateWrites {
             return insert == null ? rest : rest.withConcurrentInsert(insert);
         }
         if (after != null && event.isHusk()) {
-            return event.between(withoutNewWrites(after), after);
+            // A husk's event deletes no row, so only its fields count.
+            assigned.remove(Path.ROOT);
+            return assigned.isEmpty() && increments.isEmpty()
+                    ? withoutChange(event)
+                    : event.between(withoutNewWrites(after), after);
         }
         if (!repeated.contains(Path.ROOT) || assigned.contains(Path.ROOT)) {
             return event;

@@ -24,6 +24,7 @@ import io.ibid.postgres.table.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -76,6 +77,11 @@ public final class PushLedger {
     private static final String IS_WRITABLE = """
             SELECT FROM unnest(ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']) AS privilege
             HAVING bool_and(has_table_privilege(to_regclass('ibid.ledger'), privilege))""";
+
+    private static final String LAST_CONTACT = """
+            SELECT id::text::bigint FROM (SELECT xmin FROM ibid.positions WHERE connector = ?
+              UNION ALL SELECT xmin FROM ibid.ledger WHERE connector = ? AND key = ?) AS contacts (id)
+            WHERE age(id) >= 0 ORDER BY age(id) LIMIT 1""";
 
     /** Looks up each key alone, so that no plan scans the table while its statistics are stale. */
     private static final String FIND = """
@@ -227,7 +233,7 @@ public final class PushLedger {
 
     /** Whether the feed has the events that PostgreSQL has applied. A folder that was put back gives their numbers to others. */
     boolean feedHasPush(Connection sql, ConnectorCheckpoint stored, long applied) throws SQLException {
-        UUID key = keyOfLastPush(stored);
+        UUID key = keyOfLastPush(stored.generation());
         Entry last = find(sql, Set.of(key)).get(key);
         return applied <= store.feed().lastSequence()
                 && (last == null
@@ -235,9 +241,21 @@ public final class PushLedger {
                         || last.total() == store.feed().fingerprint(last.hlc()));
     }
 
+    /** Returns the transaction id of the last heartbeat or push that PostgreSQL has, or 0. The table must exist. */
+    public long lastContactXid(Connection sql) throws SQLException {
+        List<String> generations = Sql.query(
+                sql, "SELECT generation FROM ibid.positions WHERE connector = ?", row -> row.getString(1), slot);
+        return generations.isEmpty()
+                ? 0
+                : Sql.query(sql, LAST_CONTACT, row -> row.getLong(1), slot, slot, keyOfLastPush(generations.getFirst()))
+                        .stream()
+                        .findFirst()
+                        .orElse(0L);
+    }
+
     /** This entry has the sequence number of the last pushed event as its time, and the event's fingerprint as its total. */
-    private static UUID keyOfLastPush(ConnectorCheckpoint stored) {
-        return UUID.nameUUIDFromBytes(("last push " + stored.generation()).getBytes(UTF_8));
+    private static UUID keyOfLastPush(String generation) {
+        return UUID.nameUUIDFromBytes(("last push " + generation).getBytes(UTF_8));
     }
 
     /** Whether the entry of one of the connector's present actors covers this actor. */
@@ -329,9 +347,12 @@ public final class PushLedger {
                 .mapToLong(PendingChange::sequence)
                 .max()
                 .ifPresent(last -> entries.put(
-                        keyOfLastPush(store.checkpoint().get()),
+                        keyOfLastPush(store.checkpoint().get().generation()),
                         new Entry(last, 0, store.feed().fingerprint(last))));
+        // The rows have the ids of subtransactions. This one gets a later id, which lastContactXid reads.
+        Savepoint afterRows = sql.setSavepoint();
         upsert(sql, entries, true);
+        sql.releaseSavepoint(afterRows);
     }
 
     /** Returns false if a document has had entries in an earlier life. */

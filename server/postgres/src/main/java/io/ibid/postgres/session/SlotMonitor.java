@@ -58,7 +58,12 @@ public final class SlotMonitor implements ConnectorTask {
                     state.retainedBytes(),
                     session);
         }
-        if (session.isStreaming()) {
+        // A heartbeat after a rollback would hide from the resync which rows the backend has written since.
+        if (session.isStreaming()
+                && !session.positions()
+                        .isBehind(
+                                sql,
+                                session.store().checkpoint().get().confirmed().sequence())) {
             session.positions().heartbeat(sql);
             if (hasChores) {
                 session.positions().removeOldRejections(sql);

@@ -16,6 +16,7 @@ public final class StoredConfiguration {
 
     private static final String HAS_LEDGER = "hasLedger";
     private static final String IS_ROLLED_BACK = "isRolledBack";
+    private static final String CONTACT_XID = "contactXid";
     private static final String PUBLICATION_OID = "publicationOid";
     private static final String RESYNCED_MS = "resyncedMs";
     private static final long RESYNCED_PRECISION_MS = 1_000;
@@ -72,6 +73,24 @@ public final class StoredConfiguration {
     public void storeRolledBack(boolean isRolledBack) throws InterruptedException {
         if (isRolledBack != isRolledBack()) {
             store(IS_ROLLED_BACK, Value.of(isRolledBack));
+        }
+    }
+
+    /** Returns the id of the connector's last transaction before the present copy: 0 if it is unknown, or -1 without a copy. */
+    public long contactXid() {
+        return fields().get(CONTACT_XID) instanceof Value.Int(long xid) ? xid : -1;
+    }
+
+    /** Keeps the id of a copy's first attempt, since later ones find that attempt's own transactions. */
+    public void storeContact(long xid) throws InterruptedException {
+        if (contactXid() < 0) {
+            store(CONTACT_XID, Value.of(xid));
+        }
+    }
+
+    public void clearContact() throws InterruptedException {
+        if (contactXid() >= 0) {
+            store(CONTACT_XID, Value.MISSING);
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ public final class TableReader {
     private final Connection connection;
     private final Table table;
     private final List<Value> ids;
-    private final String locking;
+    private final String suffix;
     private final Map<Value, RowImage> found = new HashMap<>();
 
     /** The ids of the rows that have arrived after the limit of bytes. */
@@ -32,11 +33,11 @@ public final class TableReader {
 
     private long bytesLeft;
 
-    private TableReader(Connection connection, Table table, List<Value> ids, String locking, long bytesMax) {
+    private TableReader(Connection connection, Table table, List<Value> ids, String suffix, long bytesMax) {
         this.connection = connection;
         this.table = table;
         this.ids = ids;
-        this.locking = locking;
+        this.suffix = suffix;
         this.bytesLeft = bytesMax;
     }
 
@@ -59,6 +60,21 @@ public final class TableReader {
     public static List<RowImage> findAbsent(Connection connection, Table table, List<Value> ids) throws SQLException {
         TableReader keys = new TableReader(connection, table.narrowedTo(List.of()), ids, "", Long.MAX_VALUE);
         return keys.images().stream().filter(row -> row.fields() == null).toList();
+    }
+
+    /**
+     * Returns the ids of those rows that nobody has written after a transaction. A restored dump writes all rows, and then
+     * creates their indexes, so a row that is no newer than each index counts too.
+     */
+    public static Set<Value> findUnchanged(Connection connection, Table table, List<Value> ids, long xid)
+            throws SQLException {
+        String isOlder = " AND age(xmin) >= LEAST(age('" + xid
+                + "'::xid), (SELECT max(age(i.xmin)) FROM pg_catalog.pg_index i WHERE indrelid = " + table.oid() + "))";
+        TableReader keys = new TableReader(connection, table.narrowedTo(List.of()), ids, isOlder, Long.MAX_VALUE);
+        return keys.images().stream()
+                .filter(row -> row.fields() != null)
+                .map(RowImage::id)
+                .collect(Collectors.toSet());
     }
 
     private List<RowImage> images() throws SQLException {
@@ -105,7 +121,7 @@ public final class TableReader {
     }
 
     private void select(List<List<String>> keys) throws SQLException {
-        CopyReader lines = Copy.lines(connection, table, table.selectKeys(keys) + locking);
+        CopyReader lines = Copy.lines(connection, table, table.selectKeys(keys) + suffix);
         for (byte[] line = lines.read(true); line != null; line = lines.read(true)) {
             List<@Nullable String> values = Copy.values(line);
             Value id = table.id(values);

@@ -126,6 +126,9 @@ public record ConnectorEvent(
             return null;
         }
         boolean isHusk = after != null && !now.isVisible(true);
+        if (isHusk && !isLocal && after != null && old != null && !old.isTombstone()) {
+            return ofGrownHusk(commit, now.key(), after, writes);
+        }
         return isLocal
                 ? new ConnectorEvent(commit, now.key(), before, after, isHusk, Origin.STORE, withoutSameDot(writes))
                 : new ConnectorEvent(commit, now.key(), before, after, isHusk, Origin.MERGE, writes);
@@ -150,6 +153,23 @@ public record ConnectorEvent(
                                 List.of(new FieldWrite(Path.ROOT, dot, null)))
                         .withConcurrentInsert(ConcurrentInsert.valuesOf(dot, now.document())))
                 .toList();
+    }
+
+    /** Earlier events have the husk's other fields. Returns null if no field is written, as by a second deletion. */
+    private static @Nullable ConnectorEvent ofGrownHusk(
+            long commit, DocumentKey key, Value.Struct husk, List<FieldWrite> writes) {
+        Map<String, Value> written = new TreeMap<>();
+        for (FieldWrite write : writes) {
+            if (write.path().depth() > 0) {
+                written.put(write.path().key(0), husk.get(write.path().key(0)));
+            }
+        }
+        if (written.isEmpty()) {
+            return null;
+        }
+        written.values().removeIf(Value.MISSING::equals);
+        written.put("_id", key.id().value());
+        return new ConnectorEvent(commit, key, null, Value.Struct.of(written), true, Origin.MERGE, writes);
     }
 
     /** Whether this is one of the {@link #losingInserts}, which follow the event of their merge. */
