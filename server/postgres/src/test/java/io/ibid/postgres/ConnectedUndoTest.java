@@ -145,6 +145,23 @@ class ConnectedUndoTest extends ConnectorFixture {
     }
 
     @Test
+    @Tag("long")
+    void an_evicted_share_that_returns_before_the_undo_does_not_count_again() throws Exception {
+        connectTables(STOCKED, COUNTER);
+        try (OpenDatabase till = till()) {
+            sync(till, write(till, COUNTED + "INCREMENT BY -3 WHERE _id = 1"));
+            write(database, "EVICT FROM stock WHERE _id = 1");
+            run("UPDATE stock SET note = 'c' WHERE id = 1");
+            make("DELETE FROM stock");
+            sync(till, write(till, COUNTED + "INCREMENT BY -7 WHERE _id = 1"));
+
+            undoTwice("");
+
+            assertThat(sql("SELECT shelf FROM stock ORDER BY id")).containsExactly("90", "100");
+        }
+    }
+
+    @Test
     void a_cascade_comes_back_and_a_later_deletion_stays() throws Exception {
         connectTables(FAMILY, FAMILY_OPTIONS);
         make("ibid DELETE FROM orders WHERE _id.id = 1");

@@ -2,9 +2,12 @@ package io.ibid.core.crdt;
 
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -167,6 +170,32 @@ public final class Mistake {
                 damage.dropRejected(
                         damage.key.path().valueIn(before), damage.key.path().valueIn(after));
             }
+        }
+    }
+
+    /**
+     * Returns the total of the removed share that a later one continues, or 0 if there is none. Returns null if the mistake
+     * has removed no such counter, or has seen the later share too.
+     */
+    public @Nullable Long removedIncrementsBefore(Path counter, Dot share) {
+        SlotDamage damage = damages.get(new SlotKey(counter, FieldType.COUNTER));
+        if (damage == null || damage.removed.isEmpty() || seen.covers(share)) {
+            return null;
+        }
+        long total = 0;
+        for (Map.Entry<Dot, Cell> old : damage.removed.entrySet()) {
+            if (old.getKey().actor().equals(share.actor()) && old.getValue() instanceof Cell.Counter earlier) {
+                total = earlier.increment();
+            }
+        }
+        return total;
+    }
+
+    /** Lets the undo take a further amount off a counter that it restores. */
+    public void addExcess(Path counter, long amount) {
+        SlotDamage damage = damages.get(new SlotKey(counter, FieldType.COUNTER));
+        if (damage != null) {
+            damage.added = Value.of(((Value.Int) damage.added).value() + amount);
         }
     }
 

@@ -12,6 +12,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.FeedKeys;
 import io.ibid.core.store.undo.ConnectorTrail;
 import io.ibid.core.store.undo.ParentLink;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.change.WaitingWrite;
 import io.ibid.postgres.retry.Retries;
@@ -133,6 +134,15 @@ public final class PostgresUndo implements ConnectorUndo {
     @Override
     public @Nullable ConnectorEvent overtakenUpdate(Image present, DocumentKey document) {
         return OvertakenUpdates.find(feed.entries(), present, document);
+    }
+
+    @Override
+    public boolean isSettledCounter(Image state, DocumentKey document, Path field) {
+        Table table = tables.get(document.collection());
+        return table != null
+                && table.columns().stream()
+                        .anyMatch(column -> column.isCounter() && field.equals(Path.of(column.name())))
+                && WaitingWrites.of(feed, state).sequencesOf(document).isEmpty();
     }
 
     @Override

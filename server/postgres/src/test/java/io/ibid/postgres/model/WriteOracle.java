@@ -277,7 +277,7 @@ final class WriteOracle {
                 : null;
     }
 
-    /** The deletion of a document that the restored backup lacks is listed, since it may mean another insert. */
+    /** A deletion is listed if the restored backup lacks its document, or if it has seen other values than the row's. */
     private boolean mayBeUnknownToBackup(Row row) {
         return writesTo(row).anyMatch(write -> write.step() < restoredStep);
     }

@@ -1,11 +1,15 @@
 package io.ibid.core.store.undo;
 
 import io.ibid.core.crdt.Mistake;
+import io.ibid.core.crdt.Slot;
+import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.UndoActors;
 import io.ibid.core.crdt.UnseenUpdate;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.FeedEvent;
+import io.ibid.core.store.image.FieldWrite;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.store.record.DocumentKey;
@@ -16,9 +20,12 @@ import io.ibid.core.value.Cbor;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +43,9 @@ public final class ConnectorTrail {
     /** The documents with a rejection in the present commit. */
     private final Set<DocumentKey> justRejected = new TreeSet<>();
 
+    /** The writes that the present commit rejects, by their mistakenly deleted document. */
+    private final Map<DocumentKey, List<ConnectorEvent>> rejectedHusks = new TreeMap<>();
+
     /** The documents whose mistakes the present commit confirms; null until an echo may have come. */
     private @Nullable Set<DocumentKey> justConfirmed;
 
@@ -48,6 +58,9 @@ public final class ConnectorTrail {
         /** Returns the update of a row that a pending deletion has kept from its document, with that deletion's writes. */
         @Nullable
         ConnectorEvent overtakenUpdate(Image present, DocumentKey document);
+
+        /** Whether a field is a counter's column, and no write of its document waits. */
+        boolean isSettledCounter(Image state, DocumentKey document, Path field);
 
         /** Passes on the writes whose push a commit has confirmed. */
         void forEachConfirmed(Image before, Image after, Consumer<ConnectorEvent> action);
@@ -95,6 +108,11 @@ public final class ConnectorTrail {
 
     private void onRejected(ConnectorEvent rejected, Mistake mistake, Image before, boolean isMistaken) {
         justRejected.add(rejected.key());
+        if (mistake.hasDeleted()) {
+            rejectedHusks
+                    .computeIfAbsent(rejected.key(), key -> new ArrayList<>())
+                    .add(rejected);
+        }
         Value.Struct from = rejected.before();
         Value.Struct to = rejected.after();
         if (isRepair(rejected)) {
@@ -131,7 +149,59 @@ public final class ConnectorTrail {
         }
     }
 
+    /**
+     * After a restore or an eviction, a device may bring a husk increments that the deleted row had included. The push
+     * rejects only the other increments, so only those may count when the husk's edits come back.
+     */
+    void dropDuplicateIncrements(Image before, Image after) {
+        for (ConnectorState connector : connectors) {
+            connector.forEachConfirmed(before, after, event -> {
+                Mistake mistake = mistakes.get(event.key());
+                if (mistake != null
+                        && mistake.hasDeleted()
+                        && !isPartOf(mistake, event)
+                        && (event.isHusk() || isEvictedCopy(before.record(event.key()), before))) {
+                    event.writes().stream()
+                            .map(FieldWrite::path)
+                            .distinct()
+                            .filter(path -> connector.isSettledCounter(after, event.key(), path))
+                            .forEach(counter -> mistake.addExcess(counter, duplicateAmount(mistake, event, counter)));
+                    mistakes.put(event.key(), mistake);
+                }
+            });
+        }
+    }
+
+    /** Returns what a husk's event has added to a counter beyond its rejection, or 0 if either amount is unknown. */
+    private long duplicateAmount(Mistake mistake, ConnectorEvent event, Path counter) {
+        long amount = 0;
+        for (FieldWrite write : event.writes()) {
+            if (write.path().equals(counter)) {
+                FieldWrite.Share share = write.share();
+                Long removed = mistake.removedIncrementsBefore(counter, write.dot());
+                if (share == null || removed == null) {
+                    return 0;
+                }
+                amount += share.after() - (share.before() == 0 ? removed : share.before());
+            }
+        }
+        for (ConnectorEvent rejected : rejectedHusks.getOrDefault(event.key(), List.of())) {
+            if (rejected.commit() == event.commit()) {
+                Value.Struct from = rejected.before();
+                Value.Struct to = rejected.after();
+                return from != null
+                                && to != null
+                                && counter.valueIn(from) instanceof Value.Int(long start)
+                                && counter.valueIn(to) instanceof Value.Int(long end)
+                        ? amount - (end - start)
+                        : 0;
+            }
+        }
+        return amount;
+    }
+
     void onCommitEnd() {
+        rejectedHusks.clear();
         justRejected.clear();
         justConfirmed = null;
     }
@@ -195,13 +265,28 @@ public final class ConnectorTrail {
         }
     }
 
-    static boolean removesHusk(Record old, Record now) {
-        return !old.isTombstone() && !old.isVisible(true) && now.isTombstone();
+    boolean removesHusk(Record old, Record now, Image state) {
+        return !old.isTombstone() && now.isTombstone() && (!exists(old) || isEvictedCopy(old, state));
     }
 
-    /** Whether a mistaken deletion is the only reason why this version is deleted or a husk. */
+    /**
+     * Whether a mistakenly deleted document exists only by an insert that the server had evicted. A device has brought that
+     * back, but no row. So the connector removes the document like a husk.
+     */
+    boolean isEvictedCopy(@Nullable Record version, Image state) {
+        EvictedVersion evicted = version != null && exists(version) ? EvictedVersion.find(state, version.key()) : null;
+        Slot inserts = version == null || evicted == null
+                ? null
+                : version.document().slots().get(SlotKey.EXIST);
+        return evicted != null
+                && inserts != null
+                && evicted.version().covers(inserts.dot(inserts.winner()))
+                && isDeletedByMistake(version);
+    }
+
+    /** Whether a mistaken deletion is the only one that this version has. */
     boolean isDeletedByMistake(@Nullable Record version) {
-        Mistake mistake = version == null || exists(version) ? null : mistakes.get(version.key());
+        Mistake mistake = version == null ? null : mistakes.get(version.key());
         return version != null
                 && mistake != null
                 && mistake.hasDeleted()
@@ -220,6 +305,7 @@ public final class ConnectorTrail {
                         && !(exists(now)
                                 && parent.equals(
                                         deletedParent(reference, now.row().document())))
+                        && !exists(after.record(parent.key()))
                         && isDeletedByMistake(after.record(parent.key()))) {
                     return true;
                 }

@@ -17,6 +17,7 @@ import io.ibid.core.store.image.Recent;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.FeedKeys;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Names;
 import io.ibid.core.store.record.Record;
@@ -109,7 +110,12 @@ public final class SpanScan implements AutoCloseable {
         image = read(writes.hasNewNames ? null : before.names());
         try {
             long commit = image.head().commit();
-            return new Step(before, writes.repairCommit == commit ? writes.repairedStore : null).read();
+            trail.dropDuplicateIncrements(before, image);
+            return new Step(
+                            before,
+                            writes.repairCommit == commit ? writes.repairedStore : null,
+                            writes.checkpointCommit == commit)
+                    .read();
         } finally {
             trail.onCommitEnd();
             before.snapshot().close();
@@ -129,6 +135,7 @@ public final class SpanScan implements AutoCloseable {
         private @Nullable StoreId repairedStore;
 
         private long repairCommit;
+        private long checkpointCommit;
 
         @Override
         public void accept(Batch.Operation operation) {
@@ -138,6 +145,8 @@ public final class SpanScan implements AutoCloseable {
             trail.onPut((Batch.Put) operation, image, client.selectsOrigin(SpanCommit.CONNECTOR));
             if (key[0] == Keys.META) {
                 hasNewNames |= key[1] == Keys.COLLECTION_NAMES || key[1] == Keys.ACTORS || key[1] == Keys.STORES;
+            } else if (FeedKeys.isCheckpoint(key)) {
+                checkpointCommit = new ByteReader(value).varint();
             } else if (key[0] == Keys.ACKNOWLEDGEMENTS && key[1] == Keys.REPAIR) {
                 repairedStore = StoreId.of(Keys.reader(key).skip(1).bytes(StoreId.LENGTH));
                 repairCommit = new ByteReader(value).varint();
@@ -159,7 +168,11 @@ public final class SpanScan implements AutoCloseable {
         /** Whether a cascade has deleted a parent, whose children this pass may have missed. */
         private boolean isPassDue;
 
-        Step(Image before, @Nullable StoreId repairedStore) {
+        /** A connector writes an evicted document under a fresh actor, so only its checkpoint shows the origin then. */
+        private final boolean hasCheckpoint;
+
+        Step(Image before, @Nullable StoreId repairedStore, boolean hasCheckpoint) {
+            this.hasCheckpoint = hasCheckpoint;
             this.before = before;
             this.repairedStore = repairedStore;
         }
@@ -217,7 +230,7 @@ public final class SpanScan implements AutoCloseable {
 
         private String localOrigin(Dot event) {
             Author connector = image.identity().author().connector();
-            return Author.prefixOf(event.actor()).equals(Author.prefixOf(connector.name()))
+            return hasCheckpoint || Author.prefixOf(event.actor()).equals(Author.prefixOf(connector.name()))
                     ? SpanCommit.CONNECTOR
                     : SpanCommit.SERVER;
         }
@@ -233,7 +246,7 @@ public final class SpanScan implements AutoCloseable {
                 updated += count(now.key());
             }
             boolean isOfConnector = origin.equals(SpanCommit.CONNECTOR);
-            if (isOfConnector && ConnectorTrail.removesHusk(old, now)) {
+            if (isOfConnector && trail.removesHusk(old, now, before)) {
                 if (trail.isDeletedByMistake(old)) {
                     addMistake(old, now, isLocal);
                 }
@@ -245,7 +258,8 @@ public final class SpanScan implements AutoCloseable {
                 follow(now);
                 if (!old.isVisible(true)
                         && now.isVisible(true)
-                        && trail.isConnected(now.key().collection())) {
+                        && trail.isConnected(now.key().collection())
+                        && !trail.isEvictedCopy(now, image)) {
                     trail.onInserted(now);
                 } else if (isOfConnector) {
                     addIfCascade(old, now);
