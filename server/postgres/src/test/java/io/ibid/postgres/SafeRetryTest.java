@@ -182,6 +182,19 @@ class SafeRetryTest extends BacklogFixture {
         awaitDocuments("SELECT m, n FROM t WHERE _id = 1", "{'m':93,'n':93}");
     }
 
+    @Test
+    @Tag("long")
+    void an_update_from_before_the_renaming_of_a_counter_hides_no_offline_increment() throws Exception {
+        connectTable();
+        offline("UPDATE t APPLY n INCREMENT BY -7 WHERE _id = 1");
+        sql("BEGIN; UPDATE t SET n = n + 5 WHERE id = 1; ALTER TABLE t RENAME n TO m; COMMIT");
+        awaitDocuments("SELECT m, n FROM t WHERE _id = 1", "{'m':105,'n':105}");
+
+        sync();
+
+        awaitDocuments("SELECT m, n FROM t WHERE _id = 1", "{'m':98,'n':98}");
+    }
+
     private void start(Path data) {
         database = OpenDatabase.open(DatabaseOptions.server(data, "demo"));
         connectors = new Connectors(database, () -> allowed);

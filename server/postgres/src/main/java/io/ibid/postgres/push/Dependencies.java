@@ -7,6 +7,7 @@ import io.ibid.postgres.table.Column;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -131,6 +132,10 @@ final class Dependencies {
                     step.change().withPresentNames().event().after());
             for (List<Column> key : changedKeys(step, constraints)) {
                 RowWrite holder = held.get(valueOf(key, after));
+                if (holder == null) {
+                    // An insert that returns after a restore is an update whose old values are unknown.
+                    holder = held.get(new UniqueValue(key, Collections.nCopies(key.size(), ColumnValues.UNKNOWN)));
+                }
                 if (holder != null && !holder.key().equals(step.key())) {
                     needsOf(step).add(holder);
                     holders.computeIfAbsent(holder, any -> new LinkedHashSet<>())

@@ -117,8 +117,7 @@ public final class Catalog {
                         0,
                         type,
                         type.resolve(connection).with(table.choice().decimalsOf(entry.getKey())),
-                        // The stream may know a column that is left out by an earlier name.
-                        table.mayHideColumns() ? Column.Role.OMITTED : Column.Role.REGISTER);
+                        roleOfFormer(table, entry.getKey()));
             } else if (!column.declared().equals(type)) {
                 throw new Halt("its column " + column.sqlName() + " had another type", "");
             }
@@ -128,6 +127,18 @@ public final class Catalog {
             throw new Halt("it had another key", "");
         }
         return table.withColumns(columns);
+    }
+
+    /** An earlier name may be that of a column that is left out, or of a counter, whose shares a register would hide. */
+    private static Column.Role roleOfFormer(Table table, String name) {
+        if (table.mayHideColumns()) {
+            return Column.Role.OMITTED;
+        }
+        return table.columns().stream()
+                        .anyMatch(column ->
+                                column.isCounter() && table.formerNames(column).contains(name))
+                ? Column.Role.COUNTER
+                : Column.Role.REGISTER;
     }
 
     /** Returns a string that changes whenever the order of a table's keys may have changed. */

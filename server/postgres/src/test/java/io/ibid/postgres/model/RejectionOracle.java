@@ -95,8 +95,12 @@ final class RejectionOracle {
         Row row = Row.of(rejection.get("_id"));
         boolean isOfResync = rejection.get("operation").equals(Value.of("resync"));
         if (oracle.hasKeptIbid()) {
-            // The operator has chosen to overwrite the backend's work. The first value of one field is nobody's work.
-            return !isOfResync || !List.copyOf(assignments(rejection).values()).equals(List.of(Value.of("first")));
+            // The operator has chosen to overwrite the backend's work. The first value of one field is nobody's work,
+            // but a rollback that has lost the backend's later value makes it look like that.
+            return !isOfResync
+                    || assignments(rejection).keySet().stream()
+                            .anyMatch(column -> oracle.mayHaveLostBackendWrite(row, column))
+                    || !List.copyOf(assignments(rejection).values()).equals(List.of(Value.of("first")));
         }
         if (isDeletion(rejection)) {
             return oracle.isContested(row) || oracle.writesTo(row).anyMatch(write -> write.column() == null);

@@ -153,6 +153,10 @@ final class WriteOracle {
         restoredStep = step();
     }
 
+    boolean mayHaveLostBackendWrite(Row row, ModelColumn column) {
+        return !rolledBack.isEmpty() && backendWrites.containsKey(new Field(row, column));
+    }
+
     void onResync(boolean keepsIbid) {
         hasKeptIbid |= keepsIbid;
         resyncedStep = Integer.MAX_VALUE;
@@ -300,6 +304,7 @@ final class WriteOracle {
                     .allMatch(this::isValid);
             return isBlameless
                             && !isAbandoned(write)
+                            && !hasTimedOut(write, outcome)
                             && !isOutdatedSwap(write)
                             && !isStale(write, outcome)
                             && !hasLostToRenewal(write, outcome)
@@ -389,6 +394,15 @@ final class WriteOracle {
         return writesTo(row)
                 .filter(write -> write.column() == column && write.value().equals(value))
                 .toList();
+    }
+
+    /** An event whose statement is cancelled is not divided, since each part could take as long. */
+    private static boolean hasTimedOut(Write write, ModelOutcome outcome) {
+        return isListed(
+                write,
+                outcome,
+                rejection -> rejection.get("sqlState").equals(Value.of("57014"))
+                        && write.column().valuesIn(rejection.get("values")).contains(write.value()));
     }
 
     /** A swap waits if one of its rows does. If the device swaps again meanwhile, the earlier value may be listed. */
