@@ -574,6 +574,38 @@ class RollbackTest extends BacklogFixture {
         assertListed();
     }
 
+    @ParameterizedTest
+    @Tag("long")
+    @CsvSource({"IBID, false", "IBID, true", "POSTGRES, false"})
+    void no_resync_mixes_the_children_of_two_rows_with_one_sequence_key(Connector.Keep keep, boolean isPulled)
+            throws Exception {
+        connectors.delete("shop", false);
+        connectors.close();
+        connectors = new Connectors(database, this::hosts);
+        database.sync().stop();
+        sql("""
+                CREATE TABLE invoices (id serial PRIMARY KEY, name text);
+                CREATE TABLE items (id text PRIMARY KEY, invoice int REFERENCES invoices); INSERT INTO items VALUES ('moved')""");
+        connectTables("{'invoices':{},'items':{}}");
+        restart();
+        settle();
+        sql("INSERT INTO invoices VALUES (2, 'Bob'); INSERT INTO items VALUES ('bob', 2)");
+        if (isPulled) {
+            settle();
+        }
+        write(
+                "INSERT INTO invoices DOCUMENTS ({'_id': 2, 'name': 'Ann'}), ({'_id': 3, 'name': 'Eve'})",
+                "INSERT INTO items DOCUMENTS ({'_id': 'ann', 'invoice': 2}), ({'_id': 'eve', 'invoice': 3})",
+                "UPDATE items SET invoice = 2 WHERE _id = 'moved'");
+
+        resync(keep);
+
+        assertThat(rows("invoices")).containsExactly("(2,Bob)", "(3,Eve)");
+        assertThat(rows("items")).containsExactly("(bob,2)", "(eve,3)", "(moved,)");
+        assertThat(dql("SELECT * FROM invoices WHERE name = 'Bob'")).hasSize(1);
+        assertListed("{'id':2}", "{'id':'ann'}", "{'id':'moved'}");
+    }
+
     /** The copy checks the host before each batch, and fails if that is barred. */
     private void copyUpTo(int rows) throws InterruptedException {
         copiedRowsMax = rows;

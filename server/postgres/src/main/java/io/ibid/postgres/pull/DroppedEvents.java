@@ -13,10 +13,11 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A resync that keeps Ibid drops the pending events, because the documents include them. This adds those to the feed again
- * that no document includes. Stateless.
+ * that no document includes, and those of {@link ContestedKeys}. Stateless.
  */
 final class DroppedEvents {
     private DroppedEvents() {}
@@ -25,6 +26,8 @@ final class DroppedEvents {
     static void requeue(ConnectorSession session, Connection sql, ConnectorCheckpoint stored, Outbox.Position start)
             throws SQLException, InterruptedException {
         ConnectorStore store = session.store();
+        ContestedKeys contested =
+                new ContestedKeys(session, sql, start, stored.confirmed().sequence());
         ReturnedShares shares = new ReturnedShares(session, sql);
         Unconfirmed pending = new Unconfirmed(store.feed(), stored.confirmed());
         for (Outbox.Position at = start; stored.confirmed().isAfter(at); ) {
@@ -33,11 +36,14 @@ final class DroppedEvents {
                     stored.confirmed().sequence(),
                     at.sequence() + store.feed().events(at).size());
             at = store.feed().readUpTo(at, last, event -> batch.add(ConnectorEvent.decode(event)));
-            List<ConnectorEvent> surplus = shares.find(batch);
+            List<ConnectorEvent> surplus = shares.find(batch.stream()
+                    .filter(event -> !contested.keepsAllEventsOf(event.key()))
+                    .toList());
             List<ConnectorEvent> missing = store.feed().read(image -> {
                 pending.catchUp(image);
                 Stream<ConnectorEvent> outside = batch.stream()
-                        .filter(event -> isOutsideDocument(event, image.record(event.key()) == null))
+                        .flatMap(event ->
+                                Stream.ofNullable(keptPart(event, image.record(event.key()) == null, contested)))
                         .map(DroppedEvents::checkedByLedger);
                 return Stream.concat(outside, surplus.stream())
                         .distinct()
@@ -53,13 +59,12 @@ final class DroppedEvents {
         }
     }
 
-    private static boolean isOutsideDocument(ConnectorEvent event, boolean isEvicted) {
-        // Release 0.5.0 stores a losing insert without its write.
-        boolean isLosingInsert = event.isLosingInsert()
-                || (event.concurrentInsert() != null && event.writes().isEmpty());
-        boolean isWrite = RetryMarker.of(event) == null && event.commit() != ConnectorEvents.COPY_COMMIT;
-        return isWrite
-                && (isEvicted || isLosingInsert || event.isHusk() || event.origin() == ConnectorEvent.Origin.LOSS);
+    private static @Nullable ConnectorEvent keptPart(ConnectorEvent event, boolean isEvicted, ContestedKeys contested) {
+        if (RetryMarker.of(event) != null || event.commit() == ConnectorEvents.COPY_COMMIT) {
+            return null;
+        }
+        boolean isOutsideDocument = isEvicted || event.isHusk() || event.origin() == ConnectorEvent.Origin.LOSS;
+        return isOutsideDocument || contested.keepsAllEventsOf(event.key()) ? event : contested.referencesIn(event);
     }
 
     /** An unconfirmed push may have applied the event, and the push looks for duplicates only among merges. */

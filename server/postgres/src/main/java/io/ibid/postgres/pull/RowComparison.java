@@ -121,7 +121,13 @@ public final class RowComparison {
             RowImage row,
             @Nullable ResyncLosses losses) {
         Value.Struct expected = unconfirmed.replay(head, table, key, row.fields());
-        boolean documentWins = plan().documentWins(table, row.fields() != null) && canWin(head.record(key), expected);
+        boolean mayCollide = expected != null && mayCollide(head, table, key, row);
+        boolean documentWins =
+                !mayCollide && plan().documentWins(table, row.fields() != null) && canWin(head.record(key), expected);
+        // Devices keep the values of a write that will be rejected until it is listed. Its confirmation reads the row
+        // again.
+        boolean awaitsRejection = reread.resetFields().isEmpty()
+                && (mayCollide || (expected == null && cannotBecomeRow(head, table, key)));
         Record record = losses == null ? null : head.record(key);
         RejectionListing loss = null;
         if (losses != null && record != null && losses.mayHaveLost(record)) {
@@ -144,12 +150,31 @@ public final class RowComparison {
         if (winner != null && !winner.equals(ConnectedDocuments.document(head, key))) {
             documents.write(table, key, winner);
         }
-        ConnectorEvent event =
-                documentWins ? eventFor(head, table, key, expected) : overwrite(head, documents, table, key, expected);
+        ConnectorEvent event = documentWins
+                ? eventFor(head, table, key, expected)
+                : awaitsRejection ? null : overwrite(head, documents, table, key, expected);
         if (loss != null) {
             documents.list(loss); // after the write, since the copy for a retry records whether the document is gone
         }
         return event;
+    }
+
+    /** Whether a pending insert has the sequence key of the row, or of another insert. */
+    private boolean mayCollide(Image head, Table table, DocumentKey key, RowImage row) {
+        return table.hasSequenceKey()
+                && unconfirmed
+                        .eventsOf(head, key)
+                        .filter(event -> ContestedKeys.isNewInsert(event, head))
+                        .anyMatch(insert -> row.fields() != null || insert.concurrentInsert() != null);
+    }
+
+    /** Whether a pending event has brought a husk, or a document of a read-only table. */
+    private boolean cannotBecomeRow(Image head, Table table, DocumentKey key) {
+        return unconfirmed
+                .eventsOf(head, key)
+                .anyMatch(event -> event.isHusk()
+                        ? ConnectedDocuments.document(head, key) == null
+                        : table.isReadOnly() && event.before() == null);
     }
 
     /** Makes a document equal to its row. Returns the event of its {@link #earlyValues}, or null. */
@@ -161,9 +186,6 @@ public final class RowComparison {
             Value.@Nullable Struct expected) {
         if (expected != null) {
             documents.unset(key, reread.resetFields());
-        } else if (ConnectedDocuments.document(head, key) == null
-                && unconfirmed.eventsOf(head, key).anyMatch(ConnectorEvent::isHusk)) {
-            return null; // Devices keep a husk's values until the push has listed them.
         }
         ConnectorEvent early = earlyValues(head, table, key, expected);
         documents.write(table, key, early == null ? expected : early.after());

@@ -66,6 +66,7 @@ record ReferenceWriter(long hlc, Predicate<Actor> ownActors, long knownCommit, b
         Slot inserts = Objects.requireNonNull(document.slots().get(SlotKey.EXIST));
         long shownSince = Long.MAX_VALUE;
         boolean hasRival = false;
+        boolean isOwn = false;
         for (int i = 0; i < inserts.size(); i++) {
             Dot dot = inserts.dot(i);
             long arrived = document.arrivedAt(dot);
@@ -75,13 +76,11 @@ record ReferenceWriter(long hlc, Predicate<Actor> ownActors, long knownCommit, b
                             rival.document().equals(row.key()) && rival.author().equals(Author.prefixOf(dot.actor())))
                     .mapToLong(UnappliedInsert::rejectedCommit)
                     .max();
-            if (undone.isEmpty()
+            isOwn |= undone.isEmpty()
                     && ownActors.test(dot.actor())
                     && dot.hlc() <= hlc
-                    && (!hasMade(insert) || dot.hlc() > insert.hlc())) {
-                return Holder.OWN;
-            }
-            // Until the rejection, a document with both inserts shows the later one.
+                    && (!hasMade(insert) || dot.hlc() > insert.hlc());
+            // Until the rejection, a document with both inserts shows the later one, even to the author of the other.
             if (undone.isPresent()
                     && i == inserts.size() - 1
                     && dot.hlc() <= hlc
@@ -91,6 +90,9 @@ record ReferenceWriter(long hlc, Predicate<Actor> ownActors, long knownCommit, b
             }
             hasRival |= undone.isPresent();
             shownSince = Math.min(shownSince, undone.isPresent() && dot.hlc() <= hlc ? undone.getAsLong() : arrived);
+        }
+        if (isOwn) {
+            return Holder.OWN;
         }
         // An upsert replaces the cell of the first insert.
         for (int i = 0; i < document.arrivals().size() && !hasRival; i++) {
