@@ -233,6 +233,23 @@ class RollbackTest extends BacklogFixture {
         restoreWithPendingWrites(showsSign, werePushed);
     }
 
+    @Test
+    @Tag("long")
+    void a_swap_passes_with_a_row_that_the_backup_lacks() throws Exception {
+        sql("UPDATE stock SET note = id; ALTER TABLE stock ADD UNIQUE (note)");
+        settle();
+        backUp(true);
+        write("INSERT INTO stock DOCUMENTS ({'_id': 4, 'shelf': 1, 'note': '4'})");
+        settle();
+        reopen(backup);
+        write("UPDATE stock SET note = '4' WHERE _id = 1", "UPDATE stock SET note = '1' WHERE _id = 4");
+
+        assertHalts("restore");
+        resync(Connector.Keep.POSTGRES);
+
+        assertStock("(1,100,4)", "(2,100,2)", "(3,100,3)", "(4,1,1)");
+    }
+
     private void restoreWithPendingWrites(boolean showsSign, boolean werePushed) throws Exception {
         write("UPDATE stock SET note = 'till' WHERE _id = 2");
         settle();

@@ -366,7 +366,7 @@ final class WriteOracle {
     private boolean hasComeWithDeletion(Write write, ModelOutcome outcome) {
         Row row = write.row();
         boolean mayHaveWaited =
-                writesTo(row).anyMatch(other -> other.validity() == Validity.INVALID || choosesLateParent(other))
+                writesTo(row).anyMatch(other -> other.validity() == Validity.INVALID || mayWaitForOtherRow(other))
                         && writesTo(row).anyMatch(other -> other.column() == null);
         boolean mayBeResynced = write.step() < resyncedStep
                 && (!isOwned(row) || isRemoved(row))
@@ -374,10 +374,11 @@ final class WriteOracle {
         return (mayHaveWaited || mayBeResynced) && !outcome.rows().containsKey(row);
     }
 
-    private static boolean choosesLateParent(Write write) {
+    private static boolean mayWaitForOtherRow(Write write) {
         return write.validity() == Validity.DEPENDS
                 && write.column() != null
-                && List.of("list", "item").contains(write.column().name());
+                && List.of("list", "item", "name", "code")
+                        .contains(write.column().name());
     }
 
     /** Only a fresh text shows which write it is from. An undo and the choice of Ibid bring values back on purpose. */
