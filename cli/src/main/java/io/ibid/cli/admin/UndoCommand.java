@@ -17,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -164,7 +165,7 @@ public final class UndoCommand extends ResourceCommand {
             }
             throw interrupted("the response has ended");
         } catch (IOException | MalformedException e) {
-            throw interrupted(e.toString());
+            throw interrupted(Objects.requireNonNullElse(e.getMessage(), e.toString()));
         } finally {
             showProgress("");
         }

@@ -245,6 +245,25 @@ class ConnectedUndoTest extends ConnectorFixture {
         assertThat(Json.write(undo(forced))).contains("\"alreadyUndone\":1");
     }
 
+    @Test
+    void a_refusal_names_all_that_forcing_accepts_and_does_not_blame_the_children() throws Exception {
+        connectTables(
+                FAMILY + "CREATE TABLE views (parent int REFERENCES orders ON DELETE SET NULL);"
+                        + trigger("orders", "NEW.shop = 0"),
+                "'orders':{'omit':['client']},'lines':{},'gifts':{}");
+        make("DELETE FROM orders");
+
+        assertThat(assertRefused("", "--force orders"))
+                .contains(
+                        "columns client",
+                        "rows of public.views",
+                        "old values of shop",
+                        "lines: its rows refer to orders")
+                .doesNotContain("--force lines", "--force gifts", "23503");
+        undoTwice(",'force':['orders']");
+        assertThat(rows("lines")).hasSize(3);
+    }
+
     /** A trigger is given as its events and its statement. Without a refusal, the rows must be as they were. */
     @ParameterizedTest
     @Tag("long")

@@ -22,7 +22,15 @@ public interface ConnectorUndo extends ConnectorTrail.ConnectorState {
      * @param remedy whole sentences that name the other way to recover
      * @param isForceable whether the operator may accept the consequences
      */
-    record Objection(String reason, String remedy, boolean isForceable) {}
+    record Objection(String reason, String remedy, boolean isForceable) {
+        /** Combines two objections to one collection. Forcing accepts both, so the result names both unless one is final. */
+        public Objection and(Objection other) {
+            if (!isForceable || !other.isForceable) {
+                return isForceable ? other : this;
+            }
+            return new Objection(reason + "; " + other.reason, remedy, true);
+        }
+    }
 
     /** Applies repairs in a transaction that is never committed. */
     interface Rehearsal extends AutoCloseable {

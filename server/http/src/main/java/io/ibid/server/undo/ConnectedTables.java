@@ -164,11 +164,14 @@ final class ConnectedTables {
         for (ConnectorUndo connector : connectors) {
             try (ConnectorUndo.Rehearsal rehearsal = connector.rehearse(request.forced())) {
                 for (String collection : selected()) {
-                    if (connector.collections().contains(collection) && !objections.containsKey(collection)) {
+                    Objection known = objections.get(collection);
+                    if (connector.collections().contains(collection) && (known == null || known.isForceable())) {
                         planner.accept(collection, plans -> rehearse(rehearsal, plans));
                     }
                 }
-                objections.putAll(rehearsal.finish());
+                rehearsal
+                        .finish()
+                        .forEach((collection, objection) -> objections.merge(collection, objection, Objection::and));
             }
         }
     }
@@ -204,7 +207,7 @@ final class ConnectedTables {
                 true);
         selected().stream()
                 .filter(collection -> !request.forced().contains(collection))
-                .forEach(collection -> objections.putIfAbsent(collection, gap));
+                .forEach(collection -> objections.merge(collection, gap, Objection::and));
     }
 
     /** Describes the objections, or returns null if there are none. */

@@ -116,6 +116,13 @@ public final class PostgresUndo implements ConnectorUndo {
         return Objects.requireNonNull(tables.get(collection));
     }
 
+    List<String> parentsOf(Table table) {
+        return links.stream()
+                .filter(link -> link.child().equals(table.collection()))
+                .map(ParentLink::parent)
+                .toList();
+    }
+
     /** Whether the table refers to itself, or is in a cycle of tables. */
     boolean mayPrecedeParent(Table table) {
         List<String> order = List.copyOf(tables.keySet());

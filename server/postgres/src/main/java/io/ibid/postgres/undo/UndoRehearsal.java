@@ -24,6 +24,7 @@ import java.sql.Savepoint;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,8 +43,11 @@ final class UndoRehearsal implements ConnectorUndo.Rehearsal {
 
     private final PostgresUndo undo;
     private final Set<String> forced;
-    private final Map<String, Objection> objections = new HashMap<>();
+    private final Map<String, Set<Objection>> objections = new HashMap<>();
     private final Map<Table, TableFacts> facts = new HashMap<>();
+
+    /** The first rejection in each table, which stands for the others. */
+    private final Map<Table, String> rejections = new HashMap<>();
 
     /** The repairs whose parents may be in a later batch. The push will let them wait for those. */
     private final List<PendingChange> deferred = new ArrayList<>();
@@ -83,7 +87,11 @@ final class UndoRehearsal implements ConnectorUndo.Rehearsal {
             Thread.currentThread().interrupt();
             outage = PostgresUndo.unreachable("the undo was interrupted");
         }
-        changes.forEach(change -> object(change.change().table(), outage));
+        if (outage != null) {
+            for (PendingChange change : changes) {
+                object(change.change().table(), List.of(outage));
+            }
+        }
     }
 
     private TrialPush open() throws SQLException {
@@ -100,22 +108,24 @@ final class UndoRehearsal implements ConnectorUndo.Rehearsal {
         UndoCatalog catalog = undo.catalog(push.sql());
         TableFacts ofTable = factsOf(catalog, table);
         RepairFacts ofRepairs = factsOf(changes, refersToReusedKey);
-        if (object(table, UndoSafety.decide(ofTable, ofRepairs, TrialFacts.NONE))) {
+        object(table, UndoSafety.decide(ofTable, ofRepairs, TrialFacts.NONE));
+        // An objection that can be forced does not end the rehearsal, since forcing would accept the later ones too.
+        if (!objections.getOrDefault(table.collection(), Set.of()).stream().allMatch(Objection::isForceable)) {
             return;
         }
         Savepoint before = push.sql().setSavepoint();
         RepairTrial trial = new RepairTrial(push, catalog, table, ofTable.hasTriggers());
-        String rejection = null;
         for (Map.Entry<PendingChange, Refusal> refused : trial.run(changes).entrySet()) {
             if (mayDefer(table, refused.getValue())) {
                 deferred.add(refused.getKey());
                 deferredBytes += Cbor.length(
                         Objects.requireNonNull(refused.getKey().change().event().after()));
-            } else if (rejection == null) {
-                rejection = describe(refused.getKey(), refused.getValue());
+            } else {
+                noteRefusal(refused.getKey(), refused.getValue());
             }
         }
-        boolean isRefused = object(table, UndoSafety.decide(ofTable, ofRepairs, trial.facts(rejection)));
+        object(table, UndoSafety.decide(ofTable, ofRepairs, trial.facts(rejections.get(table))));
+        boolean isRefused = objections.containsKey(table.collection());
         // The rollback frees the rows for the backend, unless a later batch may need these changes.
         if (isRefused || !(ofRepairs.inserts() || writesAny(changes, catalog.uniqueColumns(table)))) {
             push.sql().rollback(before);
@@ -162,20 +172,32 @@ final class UndoRehearsal implements ConnectorUndo.Rehearsal {
                 && deferred.size() < WaitThreshold.CONNECTOR_WAITING_WRITES.value();
     }
 
-    /** Returns null for a lock, for which the push will wait. */
-    private static @Nullable String describe(PendingChange change, Refusal refusal) {
-        return refusal.isOfLock()
-                ? null
-                : "the row " + Json.write(change.key().id().value()) + ": " + refusal.message() + " ("
-                        + refusal.sqlState() + ")";
+    /** A lock is no rejection, since the push will wait for it. Neither is a parent that the rehearsal has left out. */
+    private void noteRefusal(PendingChange change, Refusal refusal) {
+        Table table = change.change().table();
+        List<String> refusedParents =
+                undo.parentsOf(table).stream().filter(objections::containsKey).toList();
+        if (FOREIGN_KEY_VIOLATION.equals(refusal.sqlState()) && !refusedParents.isEmpty()) {
+            if (!objections.containsKey(table.collection())) {
+                object(table, List.of(UndoSafety.ofRefusedParents(refusedParents)));
+            }
+        } else if (!refusal.isOfLock()) {
+            rejections.computeIfAbsent(
+                    table,
+                    any -> "the row " + Json.write(change.key().id().value()) + ": " + refusal.message() + " ("
+                            + refusal.sqlState() + ")");
+        }
     }
 
-    /** Notes an objection unless the operator has accepted it, and returns whether the table has one. */
-    private boolean object(Table table, @Nullable Objection objection) {
-        if (objection != null && !(objection.isForceable() && forced.contains(table.collection()))) {
-            objections.putIfAbsent(table.collection(), objection);
+    /** Notes the objections that the operator has not accepted. */
+    private void object(Table table, List<Objection> found) {
+        for (Objection objection : found) {
+            if (!(objection.isForceable() && forced.contains(table.collection()))) {
+                objections
+                        .computeIfAbsent(table.collection(), any -> new LinkedHashSet<>())
+                        .add(objection);
+            }
         }
-        return objections.containsKey(table.collection());
     }
 
     @Override
@@ -191,14 +213,17 @@ final class UndoRehearsal implements ConnectorUndo.Rehearsal {
                 deferred,
                 push -> push.apply(deferred).forEach((change, refusal) -> {
                     Table table = change.change().table();
+                    noteRefusal(change, refusal);
                     object(
                             table,
                             UndoSafety.decide(
                                     Objects.requireNonNull(facts.get(table)),
                                     factsOf(List.of(change), false),
-                                    TrialFacts.rejecting(describe(change, refusal))));
+                                    TrialFacts.rejecting(rejections.get(table))));
                 }));
-        return objections;
+        Map<String, Objection> combined = new HashMap<>();
+        objections.forEach((collection, all) -> all.forEach(one -> combined.merge(collection, one, Objection::and)));
+        return combined;
     }
 
     /** Returns only when the rehearsal's locks are free, or the push would be blocked by them. */

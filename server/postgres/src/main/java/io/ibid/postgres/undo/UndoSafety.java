@@ -1,6 +1,7 @@
 package io.ibid.postgres.undo;
 
 import io.ibid.server.feed.ConnectorUndo.Objection;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -69,31 +70,36 @@ final class UndoSafety {
 
     private UndoSafety() {}
 
-    /** Returns null if the repairs are right. An objection that cannot be forced precedes those that can. */
-    static @Nullable Objection decide(TableFacts table, RepairFacts repairs, TrialFacts trial) {
+    /** Returns one objection that cannot be forced, or else all that forcing would accept. Right repairs have none. */
+    static List<Objection> decide(TableFacts table, RepairFacts repairs, TrialFacts trial) {
         if (!repairs.inserts() && !repairs.updates()) {
-            return null;
+            return List.of();
         }
         if (repairs.followsWaitingDeletion()) {
-            return new Objection(
+            return List.of(new Objection(
                     "PostgreSQL still has rows whose deletion waits",
                     "End the wait of those deletions with `ibid connectors give-up`, and repeat the undo.",
-                    false);
+                    false));
         }
         String impossibility = impossibility(table, repairs);
         if (impossibility != null) {
-            return new Objection(impossibility, BACKUP, false);
+            return List.of(new Objection(impossibility, BACKUP, false));
         }
-        String inexactness = inexactness(table, repairs, trial);
-        if (inexactness != null) {
-            return new Objection(inexactness, BACKUP, true);
+        List<Objection> objections = new ArrayList<>();
+        inexactness(table, repairs, trial).forEach(reason -> objections.add(new Objection(reason, BACKUP, true)));
+        if (trial.rejection() != null) {
+            objections.add(new Objection(
+                    "PostgreSQL would reject " + trial.rejection(),
+                    "Remove that cause, or recover the rows from PostgreSQL's own backup.",
+                    true));
         }
-        return trial.rejection() == null
-                ? null
-                : new Objection(
-                        "PostgreSQL would reject " + trial.rejection(),
-                        "Remove that cause, or recover the rows from PostgreSQL's own backup.",
-                        true);
+        return objections;
+    }
+
+    /** Returns the objection to rows that lack their parents in a rehearsal, because the undo of those is refused. */
+    static Objection ofRefusedParents(Collection<String> parents) {
+        return new Objection(
+                "its rows refer to " + list(parents) + ", whose undo is refused", "Resolve that refusal first.", false);
     }
 
     private static @Nullable String impossibility(TableFacts table, RepairFacts repairs) {
@@ -109,34 +115,36 @@ final class UndoSafety {
                         + " is read-only or omitted, so only PostgreSQL can give it its old values";
     }
 
-    private static @Nullable String inexactness(TableFacts table, RepairFacts repairs, TrialFacts trial) {
+    private static List<String> inexactness(TableFacts table, RepairFacts repairs, TrialFacts trial) {
+        List<String> reasons = new ArrayList<>();
         if (table.migration() != null) {
-            return "the archived values may be outdated, because " + table.migration() + " since the mistake";
+            reasons.add("the archived values may be outdated, because " + table.migration() + " since the mistake");
         }
         if (repairs.inserts() && table.mode() == Mode.LOG && table.hasTriggers()) {
-            return "the table is a log, whose triggers would apply the restored entries a second time";
+            reasons.add("the table is a log, whose triggers would apply the restored entries a second time");
         }
         if (repairs.inserts() && !table.lostColumns().isEmpty()) {
-            return "the rows would return without their values of the omitted or identity columns "
-                    + list(table.lostColumns());
+            reasons.add("the rows would return without their values of the omitted or identity columns "
+                    + list(table.lostColumns()));
         }
         if (repairs.inserts() && !table.lostChildren().isEmpty()) {
-            return "the deletion may have cascaded to rows of " + list(table.lostChildren())
-                    + " that the connector does not have";
+            reasons.add("the deletion may have cascaded to rows of " + list(table.lostChildren())
+                    + " that the connector does not have, which would stay deleted or without their references");
         }
         if (repairs.refersToReusedKey()) {
-            return "the rows would refer to a parent whose key another row has taken since";
+            reasons.add("the rows would refer to a parent whose key another row has taken since");
         }
         Set<String> written = new TreeSet<>(repairs.inserts() ? trial.appendedTables() : Set.of());
         written.removeAll(trial.appendedByDeletion());
         written.addAll(trial.changedTables());
         if (!written.isEmpty()) {
-            return "the table's triggers write to " + list(written)
-                    + ", and an undo may repeat that or fail to take it back";
+            reasons.add("the table's triggers write to " + list(written)
+                    + ", and an undo may repeat that or fail to take it back");
         }
-        return trial.alteredColumns().isEmpty()
-                ? null
-                : "a trigger or a default would replace the old values of " + list(trial.alteredColumns());
+        if (!trial.alteredColumns().isEmpty()) {
+            reasons.add("a trigger or a default would replace the old values of " + list(trial.alteredColumns()));
+        }
+        return reasons;
     }
 
     private static String list(Collection<String> names) {

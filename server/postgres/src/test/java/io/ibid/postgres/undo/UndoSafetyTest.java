@@ -27,6 +27,8 @@ class UndoSafetyTest {
             WRITABLE  | inserts children                 | forceable | rows of children
             WRITABLE  | updates migrated                 | forceable | migrated since
             WRITABLE  | inserts waiting rejected         | refused   | deletion waits
+            WRITABLE  | inserts omitted children         | forceable | columns omitted; the deletion may
+            WRITABLE  | updates migrated rejected        | forceable | the mistake; PostgreSQL would reject
             WRITABLE  | inserts reused                   | forceable | another row
             WRITABLE  | inserts rejected                 | forceable | would reject
             WRITABLE  | inserts triggers altered         | forceable | values of altered
@@ -39,24 +41,27 @@ class UndoSafetyTest {
     void decides(Mode mode, String facts, String outcome, @Nullable String reason) {
         Function<String, List<String>> list = fact -> facts.contains(fact) ? List.of(fact) : List.of();
         Objection objection = UndoSafety.decide(
-                new UndoSafety.TableFacts(
-                        mode,
-                        facts.contains("triggers"),
-                        list.apply("omitted"),
-                        list.apply("children"),
-                        orNull(facts, "migrated")),
-                new UndoSafety.RepairFacts(
-                        facts.contains("inserts"),
-                        facts.contains("updates"),
-                        orNull(facts, "forbidden"),
-                        facts.contains("waiting"),
-                        facts.contains("reused")),
-                new UndoSafety.TrialFacts(
-                        orNull(facts, "rejected"),
-                        Set.copyOf(list.apply("altered")),
-                        Set.copyOf(list.apply("changed")),
-                        Set.copyOf(list.apply("appended")),
-                        facts.contains("audits") ? Set.of("appended") : Set.of()));
+                        new UndoSafety.TableFacts(
+                                mode,
+                                facts.contains("triggers"),
+                                list.apply("omitted"),
+                                list.apply("children"),
+                                orNull(facts, "migrated")),
+                        new UndoSafety.RepairFacts(
+                                facts.contains("inserts"),
+                                facts.contains("updates"),
+                                orNull(facts, "forbidden"),
+                                facts.contains("waiting"),
+                                facts.contains("reused")),
+                        new UndoSafety.TrialFacts(
+                                orNull(facts, "rejected"),
+                                Set.copyOf(list.apply("altered")),
+                                Set.copyOf(list.apply("changed")),
+                                Set.copyOf(list.apply("appended")),
+                                facts.contains("audits") ? Set.of("appended") : Set.of()))
+                .stream()
+                .reduce(Objection::and)
+                .orElse(null);
 
         assertThat(objection == null ? "right" : objection.isForceable() ? "forceable" : "refused")
                 .isEqualTo(outcome);
