@@ -314,6 +314,9 @@ public final class ConnectorsCommand extends ResourceCommand {
                 counts,
                 "rejections that are retried: " + Printable.json(counts.get("retried")) + "; that cannot be, and stay: "
                         + Printable.json(counts.get("skipped")));
+        if (!Value.of(0).equals(counts.get("skipped"))) {
+            Console.warning(err(), "to see why a rejection stays, run SELECT _id, remedy FROM connector_rejections");
+        }
     }
 
     private void giveUp(ApiClient api) {

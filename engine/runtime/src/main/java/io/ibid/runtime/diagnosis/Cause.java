@@ -9,7 +9,7 @@ import java.util.Locale;
  */
 public enum Cause {
     STORAGE_FAILED(
-            "Free disk space; writes and sync then resume by themselves. If the disk is damaged, or files were removed or moved, repair that and restart the peer."),
+            "If the disk is full, free some space; writes and sync then resume by themselves. If the disk is damaged, or files were removed or moved, repair that and restart the peer."),
     STORE_DAMAGED(
             "Stop this peer, and run ibid check --salvage --data FOLDER on its folder, or restore the folder from a backup."),
     SYNC_STOPPED("Start sync, in the SDK with sync.start()."),

@@ -101,6 +101,8 @@ public record Refusal(
         String state = sqlState;
         return switch (state) {
             case "23503" -> "Create the row that this one references, or first remove the rows that reference it.";
+            case "23505" ->
+                "Choose a value that no other row has. If the key is taken, insert the document with a new id.";
             case "23001" -> "First move or delete the rows that reference this one.";
             case "02000" -> "Insert the document again, if its row should exist.";
             case "25006" -> "Write to this table in PostgreSQL, or make it writable with `ibid connectors update`.";

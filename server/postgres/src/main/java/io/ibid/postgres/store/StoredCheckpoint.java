@@ -33,7 +33,8 @@ public final class StoredCheckpoint {
         ConnectorCheckpoint stored = find();
         if (stored == null) {
             throw new Halt(
-                    "the connector's position is lost, because the store was repaired or the creation failed", "");
+                    "the connector's position is lost, because the store was repaired or the creation failed",
+                    "choose the side: after a salvage keep postgres, since documents may have fallen back to older versions");
         }
         return stored;
     }

@@ -154,15 +154,15 @@ public final class OptionsDraft {
                     .filter(column -> UniqueKey.within(keys, Set.of(column.name())) != null)
                     .findFirst()
                     .orElse(null);
-            if (uuid == null) {
-                comment(
-                        "    ",
-                        "The key is a sequence, so offline inserts may collide. A unique uuid column as id avoids that.");
-            } else {
+            comment(
+                    "    ",
+                    "The key is a sequence, so let devices choose random keys above its range; see docs/guide/postgres-writes.md");
+            if (uuid != null) {
                 key = List.of(uuid.name());
                 comment(
                         "    ",
-                        "id: " + list(key.stream()) + "  # offline inserts cannot collide, as they can in a sequence");
+                        "id: " + list(key.stream())
+                                + "  # also avoids collisions, but children must wait for the key, and no DELETE can be undone");
             }
         }
         for (Column column : candidates) {
