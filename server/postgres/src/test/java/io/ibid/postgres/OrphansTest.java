@@ -99,6 +99,53 @@ class OrphansTest extends BacklogFixture {
         assertThat(rows("items")).containsExactly("(bob,2,)", "(old,1,kept)");
     }
 
+    private void connectLines() throws Exception {
+        sql(
+                SCHEMA
+                        + "CREATE TABLE lines (invoice int REFERENCES invoices, n int, sku text, note text, PRIMARY KEY (invoice, n))");
+        connectTables("{'invoices':{},'lines':{}}");
+    }
+
+    private static String line(int number) {
+        return "INSERT INTO lines DOCUMENTS ({'_id':{'invoice':2,'n':" + number + "},'sku':'tea'})";
+    }
+
+    @Test
+    void a_child_whose_id_has_the_parents_key_is_listed_and_leaves_the_other_child_alone() throws Exception {
+        connectLines();
+        offline(ANN, line(1));
+        sql(BOB + "; INSERT INTO lines VALUES (2, 1, 'cake'), (2, 2, 'cake'), (2, 3, 'tea')");
+        awaitDocuments("SELECT COUNT(*) AS n FROM lines", "{'n':3}");
+        offline(line(2), line(3), "UPDATE lines SET note = 'hot' WHERE _id.n = 2");
+        sync();
+        assertThat(sql("SELECT lines::text FROM lines ORDER BY 1"))
+                .containsExactly("(2,1,cake,)", "(2,2,cake,)", "(2,3,tea,)");
+        awaitRejected("invoices 23505", "lines IB007", "lines IB007", "lines IB007");
+        awaitDocuments(
+                "SELECT COUNT(*) AS n FROM connector_rejections WHERE operation = 'insert' AND `values`.sku = 'tea'",
+                "{'n':3}");
+        awaitDocuments("SELECT sku, note FROM lines WHERE _id.n = 2", "{'sku':'cake','note':null}");
+        assertThat(retryAll()).isZero();
+
+        offline("UPDATE lines SET note = 'seen' WHERE _id.n = 1", "DELETE FROM lines WHERE _id.n = 3");
+        sync();
+        assertThat(sql("SELECT lines::text FROM lines ORDER BY 1")).containsExactly("(2,1,cake,seen)", "(2,2,cake,)");
+    }
+
+    @Test
+    @Tag("long")
+    void later_writes_of_such_a_child_leave_the_other_child_alone() throws Exception {
+        connectLines();
+        offline(ANN, line(1), line(2));
+        deliverBlindly(BOB + "; INSERT INTO lines VALUES (2, 1, 'cake'), (2, 2, 'cake')");
+        awaitRejected("invoices 23505", "lines IB007", "lines IB007");
+        offline("UPDATE lines SET sku = 'milk' WHERE _id.n = 1", "DELETE FROM lines WHERE _id.n = 2");
+        sync();
+        assertThat(retryAll()).isZero();
+        assertThat(sql("SELECT lines::text FROM lines ORDER BY 1")).containsExactly("(2,1,cake,)", "(2,2,cake,)");
+        awaitDocuments("SELECT sku FROM lines", "{'sku':'cake'}", "{'sku':'cake'}");
+    }
+
     @Test
     void so_is_a_child_that_an_offline_device_writes_after_the_rejection() throws Exception {
         connectInvoices();

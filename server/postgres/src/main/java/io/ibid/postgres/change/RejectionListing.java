@@ -48,7 +48,12 @@ public record RejectionListing(
 
     /** @param table null if it is paused or removed */
     public static RejectionListing of(long sequence, @Nullable Table table, ConnectorEvent event, Refusal refusal) {
-        return of(sequence, table, table == null ? event : new RowChange(table, event).listedEvent(), refusal, null);
+        return of(
+                sequence,
+                table,
+                table == null ? event : new RowChange(table, event).listedEvent(refusal),
+                refusal,
+                null);
     }
 
     /** Lists the work that a resync overwrites. */
@@ -60,7 +65,8 @@ public record RejectionListing(
 
     public static RejectionListing ofWaiting(WaitingWrite write, @Nullable Table table, long waitMs) {
         Instant until = Instant.ofEpochMilli(write.sinceMs() + waitMs);
-        ConnectorEvent listed = table == null ? write.event() : new RowChange(table, write.event()).listedEvent();
+        ConnectorEvent listed =
+                table == null ? write.event() : new RowChange(table, write.event()).listedEvent(write.refusal());
         return of(write.sequence(), table, listed, write.refusal(), until);
     }
 

@@ -245,9 +245,13 @@ public record RowChange(Table table, ConnectorEvent event) {
     }
 
     /** Returns the event as a rejection shows it: as its author meant it, and without the columns that are left out. */
-    ConnectorEvent listedEvent() {
-        Value.Struct before = isCollision() ? null : event.before();
-        Value.Struct after = isCollision() ? event.concurrentInsert() : event.after();
+    ConnectorEvent listedEvent(Refusal refusal) {
+        boolean isOtherRow = isCollision()
+                || (event.concurrentInsert() != null
+                        && Refusal.ORPHANED.equals(refusal.sqlState())
+                        && refusal.part() == null);
+        Value.Struct before = isOtherRow ? null : event.before();
+        Value.Struct after = isOtherRow ? event.concurrentInsert() : event.after();
         return event.between(
                 before == null ? null : table.withoutOmitted(before),
                 after == null ? null : table.withoutOmitted(after));

@@ -139,7 +139,7 @@ final class Orphans {
                     check.addApplied(event);
                 }
             }
-            if (change != null && !isRejected && change.change().concernsRow()) {
+            if (change != null && !isRejected && (change.change().concernsRow() || event.concurrentInsert() != null)) {
                 candidates.add(sequence);
             }
         }
@@ -197,7 +197,7 @@ final class Orphans {
                 ? new Refusal(Refusal.ORPHANED, first.key().name(), subject + "was rejected")
                 : new Refusal("23503", first.key().name(), subject + "PostgreSQL has not accepted", true);
         boolean isWhole = change.isInsert()
-                || causes.stream().anyMatch(cause -> cause.key().parent().isId());
+                || causes.stream().anyMatch(cause -> cause.key().isInIdOf(change.table()));
         return new Dangling(
                 refusal,
                 isWhole

@@ -64,7 +64,7 @@ final class PushBatch {
             PendingChange change =
                     given.change().isLoss() ? context.losses().corrected(given).with(given.dangling()) : given;
             commitStart = commitStart == null || commitStart.commit() != change.commit() ? change : commitStart;
-            if (change.change().concernsRow() && admits(change)) {
+            if ((change.change().concernsRow() || change.dangling() != null) && admits(change)) {
                 RowWrite step = new RowWrite(change, commitStart.sequence(), upserts);
                 if (step.statement() != null || step.unfit() != null) {
                     steps.add(step);

@@ -167,8 +167,17 @@ final class RowWrite {
                 && !isDeletion()
                 && !table().isLog()
                 && !change.isCollision()
+                && !isMergedOrphan()
                 && event.origin() == ConnectorEvent.Origin.MERGE
                 && event.writes().stream().anyMatch(write -> write.dot().hlc() != time);
+    }
+
+    /** Whether this is the insert of a refused child, which has merged with the other parent's child of the same id. */
+    private boolean isMergedOrphan() {
+        PendingChange.Dangling dangling = whole.dangling();
+        return dangling != null
+                && dangling.columns().isEmpty()
+                && change.event().concurrentInsert() != null;
     }
 
     /** Whether the event has a write at or before a time, and another after it. */

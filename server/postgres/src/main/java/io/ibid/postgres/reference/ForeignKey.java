@@ -83,6 +83,13 @@ public record ForeignKey(@Nullable String name, String collection, List<String> 
                                         .toList()));
     }
 
+    /** Whether the reference is part of the child's id, as in {@code (invoice, line)}. Every write of that child then makes it. */
+    public boolean isInIdOf(Table child) {
+        return columns.stream()
+                .allMatch(each ->
+                        child.key().stream().anyMatch(column -> column.name().equals(each)));
+    }
+
     /** Returns the reference that a change writes, or null if it writes none. */
     @Nullable
     List<Value> valuesIn(RowChange change) {
@@ -91,8 +98,9 @@ public record ForeignKey(@Nullable String name, String collection, List<String> 
         if (name == null) {
             return UnappliedInsert.isInsert(event) ? null : List.of(id);
         }
-        if (event.after() == null
-                || (event.before() != null && writtenIn(change).isEmpty())) {
+        if (!isInIdOf(change.table())
+                && (event.after() == null
+                        || (event.before() != null && writtenIn(change).isEmpty()))) {
             return null;
         }
         List<Value> values = new ArrayList<>();
@@ -120,8 +128,9 @@ public record ForeignKey(@Nullable String name, String collection, List<String> 
         ConnectorEvent event = change.event();
         Actor author = ConnectorEvents.authorOf(event);
         List<String> fields = writtenIn(change).stream().map(change::field).toList();
+        boolean isMadeByAll = name == null || (!change.isInsert() && isInIdOf(change.table()));
         List<Dot> dots = event.writes().stream()
-                .filter(write -> name == null
+                .filter(write -> isMadeByAll
                         || (write.path().depth() > 0
                                 && fields.contains(write.path().key(0))))
                 .map(FieldWrite::dot)

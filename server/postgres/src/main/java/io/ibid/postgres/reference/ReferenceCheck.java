@@ -187,13 +187,14 @@ public final class ReferenceCheck {
             List<UnappliedInsert> rivals = rivals(image, reference);
             KeyHolders.Holder row = holders.get(reference.hash);
             boolean isOwnRow = reference.key.parent().isId();
+            boolean namesRow = isOwnRow || (!change.isInsert() && reference.key.isInIdOf(change.table()));
             for (UnappliedInsert insert : rivals) {
                 boolean isItself = change.isInsert()
                         && !isOwnRow
                         && insert.document().equals(change.event().key());
                 UnappliedInsert last = lastRetryOf(insert, rivals);
                 if (isItself
-                        || (isOwnRow && !row.mayExist())
+                        || (namesRow && !row.mayExist())
                         || isSuperseded(insert, rivals, reference.key.dotsIn(change))) {
                     continue;
                 }
