@@ -623,6 +623,23 @@ class RollbackTest extends BacklogFixture {
         assertListed("{'id':2}", "{'id':'ann'}", "{'id':'moved'}");
     }
 
+    @Test
+    @Tag("long")
+    void an_undelivered_write_of_the_value_that_the_backup_has_is_listed() throws Exception {
+        backUp(true);
+        write("UPDATE stock SET note = 'paid' WHERE _id < 3");
+        write("UPDATE stock SET note = 'old' WHERE _id = 2");
+        settle();
+        sql("UPDATE stock SET note = 'office' WHERE id = 2");
+        reopen(backup);
+        write("UPDATE stock SET note = 'old' WHERE _id = 1");
+
+        resync(Connector.Keep.POSTGRES);
+
+        assertStock("(1,100,paid)", "(2,100,office)", "(3,100,old)");
+        assertListed("{'id':1,'note':'old'}");
+    }
+
     /** The copy checks the host before each batch, and fails if that is barred. */
     private void copyUpTo(int rows) throws InterruptedException {
         copiedRowsMax = rows;

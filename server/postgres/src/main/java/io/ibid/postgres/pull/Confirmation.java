@@ -12,6 +12,7 @@ import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.Positions;
 import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.store.ConnectorFeed;
+import io.ibid.postgres.store.RejectedWrite;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.waiting.PushSettlement;
@@ -190,11 +191,18 @@ final class Confirmation {
                         null,
                         table,
                         waitMs);
-            } else if (!write.refusal().equals(outcome.refusal())) {
+            } else if (!write.refusal().equals(outcome.refusal()) || hasLostListing(write, generation)) {
                 settlement.store(write.with(outcome.refusal()), write, table, waitMs);
             }
         });
         return settlement;
+    }
+
+    /** After a restore, a device may bring back the lost server's removal of a listing whose write waits again. */
+    private boolean hasLostListing(WaitingWrite write, String generation) {
+        return write.isRefused()
+                && !write.generation().equals(generation)
+                && !feed.read(image -> RejectedWrite.isListed(image, RejectionListing.idOf(write)));
     }
 
     private static RejectionListing rejectionOf(

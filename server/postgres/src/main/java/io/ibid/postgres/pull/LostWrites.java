@@ -3,13 +3,17 @@ package io.ibid.postgres.pull;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FieldWrite;
+import io.ibid.core.value.Value;
+import io.ibid.postgres.change.ColumnValues;
 import io.ibid.postgres.session.PushLedger;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +61,25 @@ final class LostWrites {
             }
         }
         return lost;
+    }
+
+    /** Returns the merged assignments that have changed no value, except the markers of maps, and the fields that an upsert repeats. */
+    static Stream<FieldWrite> withoutEffect(ConnectorEvent event) {
+        Value.Struct before = event.before();
+        Value.Struct after = event.after();
+        if (event.origin() != ConnectorEvent.Origin.MERGE || before == null || after == null) {
+            return Stream.empty();
+        }
+        Set<Dot> upserts = event.writes().stream()
+                .filter(write -> write.path().depth() == 0)
+                .map(FieldWrite::dot)
+                .collect(Collectors.toSet());
+        return event.writes().stream()
+                .filter(write -> write.share() == null
+                        && !upserts.contains(write.dot())
+                        && !ColumnValues.isMap(write.path().valueIn(after))
+                        && ColumnValues.areSame(
+                                write.path().valueIn(before), write.path().valueIn(after)));
     }
 
     /** Whether the event of a pending write includes what its actor has written at a time. */

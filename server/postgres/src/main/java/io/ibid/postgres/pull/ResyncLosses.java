@@ -36,6 +36,7 @@ final class ResyncLosses {
     private final ConnectorSession session;
     private final CopyPlan plan;
     private final Table table;
+    private final Unconfirmed unconfirmed;
     private final RowConflict.Layout layout;
     private final PushLedger.Entries ledger;
     private final long expiredBeforeMs;
@@ -45,10 +46,17 @@ final class ResyncLosses {
     private final Set<Value> unchangedIds;
 
     /** Reads the ledger before the write lock is taken. A write that arrives meanwhile is pending, and needs no entry. */
-    ResyncLosses(ConnectorSession session, Connection sql, CopyPlan plan, Table table, List<RowImage> rows)
+    ResyncLosses(
+            ConnectorSession session,
+            Connection sql,
+            CopyPlan plan,
+            Table table,
+            List<RowImage> rows,
+            Unconfirmed unconfirmed)
             throws SQLException {
         this.session = session;
         this.plan = plan;
+        this.unconfirmed = unconfirmed;
         this.isAfterRollback = session.store().configuration().isRolledBack();
         this.table = table;
         this.layout = RowConflict.Layout.of(table);
@@ -73,8 +81,8 @@ final class ResyncLosses {
         return plan.undelivered() != CopyPlan.Undelivered.UNKNOWN;
     }
 
-    boolean mayHaveLost(Record record) {
-        return plan.listsLosses() || !record.isVisible(true);
+    boolean mayHaveLost(Image image, Record record) {
+        return plan.listsLosses() || !record.isVisible(true) || !unconfirmed.hasNothingFor(image, record.key());
     }
 
     private Map<DocumentKey, List<FieldWrite>> writesOf(Image image, List<RowImage> rows) {
@@ -87,7 +95,7 @@ final class ResyncLosses {
                 continue; // the commit lists the row
             }
             Record record = image.record(key);
-            if (record != null && mayHaveLost(record)) {
+            if (record != null && mayHaveLost(image, record)) {
                 List<FieldWrite> all = new ArrayList<>(session.ledger().survivingWrites(record));
                 all.addAll(WriteNotes.read(session.feed().entries(), image, key));
                 writes.put(key, all);
@@ -97,14 +105,14 @@ final class ResyncLosses {
     }
 
     /** @param row with the pending events replayed on it */
-    RowConflict conflict(
-            Image head,
-            Record record,
-            Value.@Nullable Struct row,
-            Value.@Nullable Struct document,
-            Unconfirmed unconfirmed) {
+    RowConflict conflict(Image head, Record record, Value.@Nullable Struct row, Value.@Nullable Struct document) {
         DocumentKey key = record.key();
         List<FieldWrite> all = session.ledger().survivingWrites(record);
+        List<FieldWrite> hidden =
+                plan.listsDeletions() && row != null && document != null ? hiddenWrites(head, key, all) : List.of();
+        if (!plan.listsLosses() && document != null) {
+            return new RowConflict(layout, row, document, hidden, isExact());
+        }
         List<FieldWrite> surviving = plan.listsLosses() || record.isTombstone() ? all : deletionsAmong(all);
         List<FieldWrite> notes =
                 record.isVisible(true) ? WriteNotes.read(session.feed().entries(), head, key) : List.of();
@@ -136,7 +144,28 @@ final class ResyncLosses {
                                 .toList(),
                         entries,
                         expiredBeforeMs);
-        return new RowConflict(layout, row, document, lost, isExact());
+        return new RowConflict(
+                layout,
+                row,
+                document,
+                Stream.concat(lost.stream(), hidden.stream()).distinct().toList(),
+                isExact());
+    }
+
+    /**
+     * Returns the undelivered writes that have set a field back to the value of a restored backup. Their pending events show
+     * no change, although the row has another value.
+     */
+    private List<FieldWrite> hiddenWrites(Image head, DocumentKey key, List<FieldWrite> surviving) {
+        return unconfirmed
+                .eventsOf(head, key)
+                .flatMap(LostWrites::withoutEffect)
+                .filter(surviving::contains)
+                .filter(write -> {
+                    PushLedger.Entry pushed = ledger.of(key, write);
+                    return pushed == null || !pushed.covers(write);
+                })
+                .toList();
     }
 
     /** The removal of a field shares its dot with a write to that field. */
@@ -156,8 +185,9 @@ final class ResyncLosses {
     }
 
     /** Whether the backend may have written a row after its lost writes. */
-    boolean mayBeNewer(DocumentKey key) {
-        return !unchangedIds.contains(key.id().value());
+    boolean mayBeNewer(Record record) {
+        // The contact of a lost server may follow both a hidden write and the backend's.
+        return !unchangedIds.contains(record.key().id().value()) || (!plan.listsLosses() && record.isVisible(true));
     }
 
     /** Returns the versions of a document before each of these events. */

@@ -83,7 +83,7 @@ public final class RowComparison {
         Reread due = store.configuration().tables().rereads().get(table.collection());
         CopyPlan listing = due == null ? plan() : plan().withAtLeast(due.undelivered());
         ResyncLosses losses = listing.listsLosses() || listing.listsDeletions()
-                ? new ResyncLosses(session, ledgerSql, listing, table, rows)
+                ? new ResyncLosses(session, ledgerSql, listing, table, rows, unconfirmed)
                 : null;
         Map<DocumentKey, RowImage> losingRows = new LinkedHashMap<>();
         AtomicLong eventBytes = new AtomicLong();
@@ -130,13 +130,12 @@ public final class RowComparison {
                 && (mayCollide || (expected == null && cannotBecomeRow(head, table, key)));
         Record record = losses == null ? null : head.record(key);
         RejectionListing loss = null;
-        if (losses != null && record != null && losses.mayHaveLost(record)) {
+        if (losses != null && record != null && losses.mayHaveLost(head, record)) {
             RowConflict conflict = losses.conflict(
                     head,
                     record,
                     expected,
-                    documentWins ? migrated(record, table, expected) : ConnectedDocuments.document(head, key),
-                    unconfirmed);
+                    documentWins ? migrated(record, table, expected) : ConnectedDocuments.document(head, key));
             loss = documentWins
                     ? losses.listing(
                             record,
@@ -238,7 +237,7 @@ public final class RowComparison {
                         .findFirst()
                         .orElseGet(() -> record.row().document())
                 : null;
-        RowConflict.Outcome outcome = losses.mayBeNewer(record.key())
+        RowConflict.Outcome outcome = losses.mayBeNewer(record)
                 ? conflict.keepingNewerRow(beforePending)
                 : conflict.keepingPostgres(beforePending);
         return losses.listing(record, outcome, conflict.undelivered());
