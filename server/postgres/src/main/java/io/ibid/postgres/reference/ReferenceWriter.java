@@ -67,6 +67,7 @@ record ReferenceWriter(long hlc, Predicate<Actor> ownActors, long knownCommit, b
         long shownSince = Long.MAX_VALUE;
         boolean hasRival = false;
         boolean isOwn = false;
+        boolean showsRival = false;
         for (int i = 0; i < inserts.size(); i++) {
             Dot dot = inserts.dot(i);
             long arrived = document.arrivedAt(dot);
@@ -80,16 +81,16 @@ record ReferenceWriter(long hlc, Predicate<Actor> ownActors, long knownCommit, b
                     && ownActors.test(dot.actor())
                     && dot.hlc() <= hlc
                     && (!hasMade(insert) || dot.hlc() > insert.hlc());
-            // Until the rejection, a document with both inserts shows the later one, even to the author of the other.
-            if (undone.isPresent()
-                    && i == inserts.size() - 1
-                    && dot.hlc() <= hlc
-                    && arrived <= knownCommit
-                    && knownCommit < undone.getAsLong()) {
-                return Holder.UNSEEN;
+            // Until the rejection, a document shows the latest insert that its reader has, even to the author of
+            // another.
+            if (dot.hlc() <= hlc && (arrived <= knownCommit || ownActors.test(dot.actor()))) {
+                showsRival = undone.isPresent() && arrived <= knownCommit && knownCommit < undone.getAsLong();
             }
             hasRival |= undone.isPresent();
             shownSince = Math.min(shownSince, undone.isPresent() && dot.hlc() <= hlc ? undone.getAsLong() : arrived);
+        }
+        if (showsRival) {
+            return Holder.UNSEEN;
         }
         if (isOwn) {
             return Holder.OWN;
