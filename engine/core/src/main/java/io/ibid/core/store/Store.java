@@ -27,6 +27,7 @@ import io.ibid.core.store.image.Recent;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.SyncReads;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.read.SystemRows;
 import io.ibid.core.store.read.TombstoneIndex;
@@ -84,7 +85,7 @@ public final class Store implements AutoCloseable {
         this.hasNewMarker = opening.hasNewMarker();
         this.names = opening.names();
         this.wall = wall;
-        Published opened = new Published(opening.image(), systemRows, tombstones);
+        Published opened = new Published(opening.image(), systemRows, tombstones, new SyncReads());
         this.head = new Head(opened, opening.lease(), wall, randomness, hardBoundMs);
         this.published = opened.acquire();
     }
@@ -273,7 +274,11 @@ public final class Store implements AutoCloseable {
         hasNewMarker = opening.hasNewMarker();
         unfinished = null;
         head.restartAt(
-                new Published(opening.image().withVersion(previous.image().version() + 1), systemRows, tombstones),
+                new Published(
+                        opening.image().withVersion(previous.image().version() + 1),
+                        systemRows,
+                        tombstones,
+                        previous.syncReads()),
                 opening.lease());
         published = head.newest().acquire();
         previous.close();

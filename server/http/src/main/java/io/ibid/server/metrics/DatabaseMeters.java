@@ -103,6 +103,10 @@ final class DatabaseMeters implements AutoCloseable {
                 "sync.received.bytes",
                 "Bytes received in sync sessions.",
                 now -> now.sync().receivedBytes());
+        counter(
+                "sync.read.records",
+                "Records that sync has examined, whether or not they were sent.",
+                now -> now.sync().readRecords());
         gauge(
                 "sync.unacknowledged.documents",
                 "Document changes that were sent but not acknowledged yet.",

@@ -47,6 +47,7 @@ public final class Published implements AutoCloseable {
     private final Image image;
     private final SystemRows systemRows;
     private final TombstoneIndex tombstones;
+    private final SyncReads syncReads;
     private final Censuses censuses;
     private final ConcurrentHashMap<String, Metadata.Count> counts = new ConcurrentHashMap<>(1);
     private final AtomicInteger holders = new AtomicInteger(1);
@@ -68,22 +69,29 @@ public final class Published implements AutoCloseable {
     }
 
     /** Creates the first state of an opening. */
-    public Published(Image image, SystemRows systemRows, TombstoneIndex tombstones) {
+    public Published(Image image, SystemRows systemRows, TombstoneIndex tombstones, SyncReads syncReads) {
         this(
                 image,
                 systemRows,
                 tombstones,
+                syncReads,
                 new Censuses(),
                 new Position(new Object(), image.head().commit()));
     }
 
     private Published(
-            Image image, SystemRows systemRows, TombstoneIndex tombstones, Censuses censuses, Position purged) {
+            Image image,
+            SystemRows systemRows,
+            TombstoneIndex tombstones,
+            SyncReads syncReads,
+            Censuses censuses,
+            Position purged) {
         this.censuses = censuses;
         this.purged = purged;
         this.image = image;
         this.systemRows = systemRows;
         this.tombstones = tombstones;
+        this.syncReads = syncReads;
     }
 
     /**
@@ -92,7 +100,8 @@ public final class Published implements AutoCloseable {
      * @param hasPurged whether the change has removed tombstones or evictions from the change index
      */
     public Published next(Image changed, boolean hasPurged) {
-        return new Published(changed, systemRows, tombstones, censuses.next(), hasPurged ? position() : purged);
+        return new Published(
+                changed, systemRows, tombstones, syncReads, censuses.next(), hasPurged ? position() : purged);
     }
 
     public Position position() {
@@ -194,6 +203,10 @@ public final class Published implements AutoCloseable {
             }
         }
         return true;
+    }
+
+    public SyncReads syncReads() {
+        return syncReads;
     }
 
     Censuses censuses() {

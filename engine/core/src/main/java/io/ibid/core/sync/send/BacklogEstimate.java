@@ -110,6 +110,7 @@ public record BacklogEstimate(long documents, long bytes) {
             Predicate<DocumentKey> counts) {
         SortedMap<String, Sampler> byCollection = new TreeMap<>();
         Consumer<DocumentKey> count = key -> {
+            snapshot.syncReads().count();
             if (counts.test(key)) {
                 byCollection
                         .computeIfAbsent(key.collection(), name -> new Sampler())

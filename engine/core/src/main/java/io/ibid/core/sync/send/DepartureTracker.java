@@ -76,6 +76,7 @@ final class DepartureTracker {
         if (touch.evicted() || !isTracked(collection)) {
             return;
         }
+        commit.after().syncReads().count();
         Record before = commit.before().record(key);
         Record after = commit.after().record(key);
         boolean isBack = before == null && commit.before().wasEvicted(key);

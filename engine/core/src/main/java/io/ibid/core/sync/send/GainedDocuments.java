@@ -136,6 +136,7 @@ final class GainedDocuments {
             }
             TreeMap<DocumentId, SendQueue.Item> least = new TreeMap<>();
             lookups.forEach(lookup -> lookup.scanWhile(record -> {
+                snapshot.syncReads().count();
                 DocumentId id = record.key().id();
                 SendQueue.Item item = after == null || id.compareTo(after) > 0
                         ? from.plan.itemFor().apply(record.key())
@@ -158,6 +159,7 @@ final class GainedDocuments {
                     .reduce(id -> false, Predicate::or);
             Span rest = after == null ? Span.ALL : new Span(List.of(), new Span.Bound(after.value(), false), null);
             snapshot.scanWhile(collection, rest, record -> {
+                snapshot.syncReads().count();
                 SendQueue.Item item =
                         mayMatch.test(record.key().id()) ? from.plan.itemFor().apply(record.key()) : null;
                 if (item != null) {

@@ -365,6 +365,7 @@ final class SendLane {
                 return false;
             }
             SendQueue.Item item = queue().remove();
+            snapshot.syncReads().count();
             Record record = snapshot.record(item.key());
             if (record == null) {
                 stream.skipMissing(item.key());
@@ -509,6 +510,7 @@ final class SendLane {
                 if (step == null) {
                     return true;
                 }
+                snapshot.syncReads().count();
                 ChangeEntry entry = step.change();
                 if (!step.isSuperseded() && mayBeNew(entry)) {
                     Record record = step.record() != null ? step.record() : snapshot.record(entry.key());
@@ -535,6 +537,7 @@ final class SendLane {
                 return false; // the next step continues in the index
             }
             if (subscriptions.covers(entry.key().collection()) && mayBeNew(entry)) {
+                snapshot.syncReads().count();
                 Record record = snapshot.record(entry.key());
                 // If the document has changed again, a later entry follows.
                 if (record != null && record.commit() == entry.commit()) {

@@ -160,6 +160,7 @@ public final class CommitDispatcher {
             String collection = touch.key().collection();
             if (index.covers(collection) && !dormant.isEmpty()) {
                 changed.merge(collection, 1, Integer::sum);
+                commit.after().syncReads().count();
                 Record before = commit.before().record(touch.key());
                 if (before == null && commit.before().wasEvicted(touch.key())) {
                     return false;

@@ -10,6 +10,7 @@ import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.SyncReads;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.Recipient;
@@ -93,6 +94,7 @@ public final class SyncStatus {
 
     private final SyncHost host;
     private final Connections connections;
+    private final SyncReads reads;
     private final CoalescingTimer refreshTimer;
     private final SubscriptionsCollection subscriptions;
     private final Degradations degradations;
@@ -110,6 +112,9 @@ public final class SyncStatus {
     public SyncStatus(SyncHost host, Connections connections, Supplier<StatementOptions> statements) {
         this.host = host;
         this.connections = connections;
+        try (Published now = host.published()) {
+            this.reads = now.syncReads();
+        }
         this.refreshTimer = new CoalescingTimer(host.env().timers(), this::refresh);
         this.subscriptions = new SubscriptionsCollection(
                 host.subscriptions(), this, host.env().timers(), statements);
@@ -214,7 +219,10 @@ public final class SyncStatus {
 
     public SyncTotals totals() {
         Snapshot current = snapshot;
-        return current.entries().stream().map(PeerEntry::totals).reduce(current.traffic(), SyncTotals::plus);
+        return current.entries().stream()
+                .map(PeerEntry::totals)
+                .reduce(current.traffic(), SyncTotals::plus)
+                .plus(SyncTotals.of(reads));
     }
 
     public UndeliveredWork undelivered() {

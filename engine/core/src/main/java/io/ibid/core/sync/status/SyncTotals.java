@@ -1,5 +1,6 @@
 package io.ibid.core.sync.status;
 
+import io.ibid.core.store.read.SyncReads;
 import io.ibid.core.sync.progress.Traffic;
 import io.ibid.core.sync.session.Session;
 import java.util.Collection;
@@ -8,6 +9,7 @@ import java.util.Collection;
  * Sync with all remote peers together, for metrics. Documents and bytes count from the opening of the database.
  *
  * @param sessions the open sessions
+ * @param readRecords see {@link io.ibid.core.store.read.SyncReads}
  * @param unacknowledgedDocuments sent in the open sessions, and not acknowledged yet
  * @param slowestCommit the lowest commit up to which a connected peer has acknowledged; {@code Long.MAX_VALUE} if none
  *     is connected
@@ -18,6 +20,7 @@ public record SyncTotals(
         long receivedDocuments,
         long sentBytes,
         long receivedBytes,
+        long readRecords,
         long unacknowledgedDocuments,
         long slowestCommit) {
 
@@ -29,6 +32,7 @@ public record SyncTotals(
                 traffic.receivedDocuments(),
                 traffic.closedSentBytes(),
                 traffic.closedReceivedBytes(),
+                0,
                 0,
                 Long.MAX_VALUE);
     }
@@ -51,7 +55,11 @@ public record SyncTotals(
                 slowest = Math.min(slowest, session.progress().syncedUpTo());
             }
         }
-        return new SyncTotals(open, 0, 0, sentBytes, receivedBytes, unacknowledged, slowest);
+        return new SyncTotals(open, 0, 0, sentBytes, receivedBytes, 0, unacknowledged, slowest);
+    }
+
+    static SyncTotals of(SyncReads reads) {
+        return new SyncTotals(0, 0, 0, 0, 0, reads.total(), 0, Long.MAX_VALUE);
     }
 
     SyncTotals plus(SyncTotals other) {
@@ -61,6 +69,7 @@ public record SyncTotals(
                 receivedDocuments + other.receivedDocuments,
                 sentBytes + other.sentBytes,
                 receivedBytes + other.receivedBytes,
+                readRecords + other.readRecords,
                 unacknowledgedDocuments + other.unacknowledgedDocuments,
                 Math.min(slowestCommit, other.slowestCommit));
     }

@@ -79,6 +79,7 @@ public final class DocumentFinder {
             }
         }
         boolean fits = snapshot.image().scanTombstones(collection, key -> {
+            snapshot.syncReads().count();
             Record tombstone = Objects.requireNonNull(snapshot.record(key));
             if (queries.stream().anyMatch(query -> Selection.selects(query, tombstone))) {
                 keys.add(key);
@@ -100,7 +101,10 @@ public final class DocumentFinder {
 
     /** Passes each record once, tombstones included, in no defined order. Returns false as soon as the visitor does. */
     public boolean scanWhile(Predicate<Record> visitor) {
-        Predicate<Record> ifPermitted = record -> !permitted.contains(record.key()) || visitor.test(record);
+        Predicate<Record> ifPermitted = record -> {
+            snapshot.syncReads().count();
+            return !permitted.contains(record.key()) || visitor.test(record);
+        };
         if (selected != null) {
             return selected.stream().allMatch(key -> ifPermitted.test(Objects.requireNonNull(snapshot.record(key))));
         }
