@@ -1,6 +1,7 @@
 package io.ibid.cli.service;
 
 import io.ibid.cli.options.S3Options;
+import io.ibid.cluster.objects.CheckpointSchedule;
 import io.ibid.cluster.objects.ObjectStoreSettings;
 import io.ibid.transfer.message.CommandFailure;
 import java.time.Duration;
@@ -22,7 +23,8 @@ final class ObjectStoreOptions {
             names = "--checkpoint-interval",
             paramLabel = "SECONDS",
             description = "Time between two checkpoints of a database that has changed. The log is trimmed behind"
-                    + " the second newest. Default: 600.")
+                    + " the second newest. Default: at least 600, and until the log has grown by a quarter of"
+                    + " the store.")
     private @Nullable Integer intervalSeconds;
 
     @Mixin
@@ -54,15 +56,15 @@ final class ObjectStoreOptions {
             }
             return null;
         }
-        return new ObjectStoreSettings(s3.opener("--object-store", location, environment), interval());
+        return new ObjectStoreSettings(s3.opener("--object-store", location, environment), schedule());
     }
 
-    private Duration interval() {
+    private CheckpointSchedule schedule() {
         if (intervalSeconds != null && intervalSeconds < 1) {
             throw CommandFailure.usage("--checkpoint-interval must be at least 1 second, not " + intervalSeconds);
         }
         return intervalSeconds == null
-                ? ObjectStoreSettings.STANDARD_CHECKPOINT_INTERVAL
-                : Duration.ofSeconds(intervalSeconds);
+                ? CheckpointSchedule.STANDARD
+                : CheckpointSchedule.every(Duration.ofSeconds(intervalSeconds));
     }
 }

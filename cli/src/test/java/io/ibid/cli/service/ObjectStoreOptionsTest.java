@@ -9,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.sun.net.httpserver.HttpServer;
 import io.ibid.cli.options.S3Options;
+import io.ibid.cluster.objects.CheckpointSchedule;
 import io.ibid.cluster.objects.ObjectStoreSettings;
 import io.ibid.cluster.objects.store.ObjectStore;
 import java.io.IOException;
@@ -48,7 +49,14 @@ class ObjectStoreOptionsTest {
 
         assertThat(location(settings))
                 .isEqualTo(Path.of("shared").toAbsolutePath().toString());
-        assertThat(settings.checkpointInterval()).isEqualTo(Duration.ofMinutes(10));
+        assertThat(settings.checkpointSchedule()).isEqualTo(new CheckpointSchedule(Duration.ofMinutes(10), true));
+    }
+
+    @Test
+    void an_explicit_interval_does_not_wait_for_growth() {
+        assertThat(settings(Map.of(), "--object-store=shared", "--checkpoint-interval=600")
+                        .checkpointSchedule())
+                .isEqualTo(new CheckpointSchedule(Duration.ofMinutes(10), false));
     }
 
     @Test

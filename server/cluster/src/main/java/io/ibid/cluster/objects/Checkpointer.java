@@ -5,18 +5,22 @@ import static io.ibid.cluster.objects.store.ObjectThreshold.UNCHANGED_LOG_RECORD
 import io.ibid.cluster.replica.ConfirmedSnapshot;
 import io.ibid.cluster.replica.Replica;
 import io.ibid.cluster.replica.ReplicaStatus;
+import io.ibid.cluster.replica.ReplicationLog;
 import io.ibid.core.replication.LogPosition;
 import io.ibid.core.store.image.Grace;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's housekeeping for one database: when a checkpoint is due, it writes one, prunes the older ones, trims the
- * log and collects attachments. Each step is safe if this server was deposed meanwhile. One run at a time.
+ * The leader's housekeeping for one database: when a checkpoint is due, it writes one, prunes the older ones, and trims
+ * the log. Each step is safe if this server was deposed meanwhile. One run at a time.
  */
 final class Checkpointer implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
@@ -32,8 +36,8 @@ final class Checkpointer implements Runnable {
     private final String databaseId;
     private final Replica replica;
     private final Checkpoints checkpoints;
-    private final SharedAttachments attachments;
-    private final Duration interval;
+    private final CheckpointSchedule schedule;
+    private final Supplier<ReplicationLog> openLog;
     private final LongConsumer trimBefore;
     private final LongSupplier neededByArchive;
 
@@ -45,6 +49,15 @@ final class Checkpointer implements Runnable {
     /** The end of the log at the newest checkpoint, or -1. */
     private long coveredOffset;
 
+    /** The wall time of the newest checkpoint. */
+    private long coveredAtMs;
+
+    /** How many checkpoints a replica can start from, up to {@link Checkpoints#KEPT}. */
+    private int keptCheckpoints;
+
+    private LogGrowth growth;
+
+    /** When the schedule decides next. */
     private long dueNanos;
 
     /** The {@link Grace#lastErasureMs} of the newest checkpoint. */
@@ -61,15 +74,16 @@ final class Checkpointer implements Runnable {
             String databaseId,
             Replica replica,
             Checkpoints checkpoints,
-            SharedAttachments attachments,
-            Duration interval,
+            CheckpointSchedule schedule,
+            Supplier<ReplicationLog> openLog,
             LongConsumer trimBefore,
             LongSupplier neededByArchive) {
         this.databaseId = databaseId;
         this.replica = replica;
         this.checkpoints = checkpoints;
-        this.attachments = attachments;
-        this.interval = interval;
+        this.schedule = schedule;
+        this.openLog = openLog;
+        this.growth = new LogGrowth(openLog, 0);
         this.trimBefore = trimBefore;
         this.neededByArchive = neededByArchive;
     }
@@ -84,14 +98,8 @@ final class Checkpointer implements Runnable {
             resumeSchedule();
             term = status.term();
         }
-        if (System.nanoTime() - dueNanos >= 0 && isNeeded()) {
-            SharedAttachments.Releases releases = attachments.releases();
-            try (ConfirmedSnapshot state = replica.confirmedSnapshot(SNAPSHOT_TIMEOUT)) {
-                if (state.term() != ConfirmedSnapshot.NOT_LEADING) {
-                    checkpoint(state, releases);
-                    covered(state);
-                }
-            }
+        if (System.nanoTime() - dueNanos >= 0) {
+            checkpointIfDue();
         }
         if (deferredTrim > 0 && neededByArchive.getAsLong() >= deferredTrim) {
             trim(deferredTrim);
@@ -104,17 +112,42 @@ final class Checkpointer implements Runnable {
         deferredTrim = allowed < offset ? offset : 0;
     }
 
-    /**
-     * Returns whether a new checkpoint is needed. Reads add records to the log too, so growth without writes needs a
-     * checkpoint only when it is large. An erased blob leaves the log and the older checkpoint only with the second
-     * checkpoint after the erasure.
-     */
-    private boolean isNeeded() {
+    private void checkpointIfDue() {
+        CheckpointSchedule.Coverage coverage = coverage();
+        if (coverage == null) {
+            return;
+        }
+        CheckpointSchedule.Reason reason = schedule.decide(
+                coverage,
+                replica::storeBytes,
+                bytes -> growth.reaches(bytes, replica.status().offset()));
+        if (reason == CheckpointSchedule.Reason.NOT_DUE) {
+            if (coverage.isOutdated()) {
+                // The log's growth is measured once in each interval.
+                dueNanos = System.nanoTime() + schedule.interval().toNanos();
+            }
+            return;
+        }
+        try (ConfirmedSnapshot state = replica.confirmedSnapshot(SNAPSHOT_TIMEOUT)) {
+            if (state.term() != ConfirmedSnapshot.NOT_LEADING) {
+                checkpoint(state, reason);
+                covered(state);
+            }
+        }
+    }
+
+    /** Returns what the checkpoints cover, or null while the replica has no store. */
+    private CheckpointSchedule.@Nullable Coverage coverage() {
         try (ConfirmedSnapshot now = replica.localSnapshot()) {
-            return now != null
-                    && (LogPosition.of(now.snapshot()).version() >= coveredOffset
-                            || uncleanCheckpoints > 0
-                            || UNCHANGED_LOG_RECORDS.isReachedBy(now.offset() - coveredOffset));
+            if (now == null) {
+                return null;
+            }
+            // Reads add records to the log too, which count only when they are many.
+            boolean isOutdated = LogPosition.of(now.snapshot()).version() >= coveredOffset
+                    || UNCHANGED_LOG_RECORDS.isReachedBy(now.offset() - coveredOffset);
+            boolean holdsErasedBlob = uncleanCheckpoints > 0 || Grace.lastErasureMs(now.snapshot()) != coveredErasureMs;
+            Duration age = Duration.ofMillis(System.currentTimeMillis() - coveredAtMs);
+            return new CheckpointSchedule.Coverage(keptCheckpoints, age, isOutdated, holdsErasedBlob);
         }
     }
 
@@ -123,6 +156,8 @@ final class Checkpointer implements Runnable {
         uncleanCheckpoints = Math.max(0, (erasureMs == coveredErasureMs ? uncleanCheckpoints : Checkpoints.KEPT) - 1);
         coveredErasureMs = erasureMs;
         coveredOffset = state.offset();
+        coveredAtMs = System.currentTimeMillis();
+        growth = new LogGrowth(openLog, coveredOffset);
     }
 
     /**
@@ -131,11 +166,15 @@ final class Checkpointer implements Runnable {
      */
     private void resumeSchedule() {
         List<CheckpointName> existing = checkpoints.list();
+        keptCheckpoints = Math.min(existing.size(), Checkpoints.KEPT);
         coveredOffset = -1;
         dueNanos = System.nanoTime();
         if (!existing.isEmpty()) {
-            long ageMs = System.currentTimeMillis() - existing.getFirst().createdAtMs();
+            coveredAtMs = existing.getFirst().createdAtMs();
             coveredOffset = existing.getFirst().offset();
+            growth = new LogGrowth(openLog, coveredOffset);
+            long ageMs = System.currentTimeMillis() - coveredAtMs;
+            Duration interval = schedule.interval();
             dueNanos += interval.minusMillis(Math.clamp(ageMs, 0, interval.toMillis()))
                     .toNanos();
         }
@@ -149,18 +188,24 @@ final class Checkpointer implements Runnable {
         uncleanCheckpoints = coveredErasureMs == 0 ? 0 : Checkpoints.KEPT - (int) clean;
     }
 
-    private void checkpoint(ConfirmedSnapshot state, SharedAttachments.Releases releases) {
+    private void checkpoint(ConfirmedSnapshot state, CheckpointSchedule.Reason reason) {
         long start = System.nanoTime();
         long bytes = checkpoints.write(CheckpointName.create(state.offset()), state.snapshot());
-        LOG.info("Wrote a checkpoint of the database {} at offset {}: {} bytes", databaseId, state.offset(), bytes);
+        LOG.info(
+                "Wrote a checkpoint of the database {} at offset {}: {} bytes (reason: {})",
+                databaseId,
+                state.offset(),
+                bytes,
+                reason);
         try {
+            OptionalLong neededOffset = checkpoints.prune();
+            keptCheckpoints = neededOffset.isPresent() ? Checkpoints.KEPT : 1;
             // A replica that restarts reads its last record again, to detect a log that was replaced.
-            checkpoints.prune().ifPresent(needed -> trim(Math.max(0, needed - 1)));
-            attachments.collectGarbage(state.snapshot(), state.term(), releases);
+            neededOffset.ifPresent(needed -> trim(Math.max(0, needed - 1)));
         } finally {
             long end = System.nanoTime();
             // However short the interval, a large database spends at most half its time on checkpoints.
-            dueNanos = end + Math.max(interval.toNanos(), end - start);
+            dueNanos = end + Math.max(schedule.interval().toNanos(), end - start);
         }
     }
 }

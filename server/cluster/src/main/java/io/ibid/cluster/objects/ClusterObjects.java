@@ -43,7 +43,7 @@ public final class ClusterObjects implements AutoCloseable {
     private static final int TRIM_TIMEOUT_MS = 30_000;
 
     private final SharedStore store;
-    private final Duration checkpointInterval;
+    private final CheckpointSchedule checkpointSchedule;
     private final ClusterKey key;
     private final KafkaSettings kafka;
     private final ScheduledExecutorService checkpointThreads = threads("ibid-checkpoint-");
@@ -55,9 +55,10 @@ public final class ClusterObjects implements AutoCloseable {
 
     private final ScheduledExecutorService probeThreads = threads("ibid-objects-probe-");
 
-    private ClusterObjects(SharedStore store, Duration checkpointInterval, ClusterKey key, KafkaSettings kafka) {
+    private ClusterObjects(
+            SharedStore store, CheckpointSchedule checkpointSchedule, ClusterKey key, KafkaSettings kafka) {
         this.store = store;
-        this.checkpointInterval = checkpointInterval;
+        this.checkpointSchedule = checkpointSchedule;
         this.key = key;
         this.kafka = kafka;
         if (store.isConfigured()) {
@@ -81,10 +82,10 @@ public final class ClusterObjects implements AutoCloseable {
         if (settings == null) {
             SharedStore none = SharedStore.connect(null, key, agreement, isRestart);
             LOG.warn("{}", NO_STORE);
-            return new ClusterObjects(none, ObjectStoreSettings.STANDARD_CHECKPOINT_INTERVAL, key, kafka);
+            return new ClusterObjects(none, CheckpointSchedule.STANDARD, key, kafka);
         }
         SharedStore store = SharedStore.connect(settings.opener().get(), key, agreement, isRestart);
-        return new ClusterObjects(store, settings.checkpointInterval(), key, kafka);
+        return new ClusterObjects(store, settings.checkpointSchedule(), key, kafka);
     }
 
     private static ScheduledExecutorService threads(String name) {
@@ -184,8 +185,8 @@ public final class ClusterObjects implements AutoCloseable {
         return store;
     }
 
-    Duration checkpointInterval() {
-        return checkpointInterval;
+    CheckpointSchedule checkpointSchedule() {
+        return checkpointSchedule;
     }
 
     ScheduledExecutorService checkpointThreads() {

@@ -10,12 +10,9 @@ import java.util.function.Supplier;
  * Where a cluster keeps its objects, and how often it writes checkpoints.
  *
  * @param opener opens the store; the caller closes it
- * @param checkpointInterval the minimum time between two checkpoints of a database
  */
-public record ObjectStoreSettings(Supplier<ObjectStore> opener, Duration checkpointInterval) {
-    public static final Duration STANDARD_CHECKPOINT_INTERVAL = Duration.ofMinutes(10);
-
+public record ObjectStoreSettings(Supplier<ObjectStore> opener, CheckpointSchedule checkpointSchedule) {
     public static ObjectStoreSettings folder(Path folder, Duration checkpointInterval) {
-        return new ObjectStoreSettings(() -> new FolderStore(folder), checkpointInterval);
+        return new ObjectStoreSettings(() -> new FolderStore(folder), CheckpointSchedule.every(checkpointInterval));
     }
 }

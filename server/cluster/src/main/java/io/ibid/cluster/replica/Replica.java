@@ -220,6 +220,11 @@ public final class Replica implements AutoCloseable {
         store.eraseRemovedBlobs();
     }
 
+    /** Estimates the size of the store on disk, without large attachments. */
+    public long storeBytes() {
+        return store.sizeBytes();
+    }
+
     /** Hashes a {@link #confirmedSnapshot}, which means reading all of it. */
     public StoreHash hash(Duration timeout) {
         try (ConfirmedSnapshot confirmed = confirmedSnapshot(timeout)) {

@@ -103,6 +103,10 @@ final class ReplicaStore implements AutoCloseable {
         }
     }
 
+    synchronized long sizeBytes() {
+        return storage == null ? 0 : storage.sizeBytes();
+    }
+
     synchronized void eraseRemovedBlobs() {
         if (storage != null) {
             new BlobTable(storage).eraseRemovedBlobs();

@@ -9,6 +9,7 @@ import static io.ibid.cluster.objects.store.ObjectThreshold.UNCHANGED_LOG_RECORD
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.cluster.objects.store.FolderStore;
 import io.ibid.core.attachment.store.Erasure;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.Tuning;
@@ -125,8 +126,10 @@ class DatabaseObjectsTest {
     @Test
     void aHungMountDelaysOnlyTheLargeAttachments() {
         HangingStore mount = new HangingStore(folder.resolve("objects"));
-        Replicas.Server leader =
-                cluster.start("leader", "shop", cluster.objectsWith(new ObjectStoreSettings(() -> mount, RARELY)));
+        Replicas.Server leader = cluster.start(
+                "leader",
+                "shop",
+                cluster.objectsWith(new ObjectStoreSettings(() -> mount, CheckpointSchedule.every(RARELY))));
         OpenDatabase database = leader.lead();
         mount.hang();
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -198,8 +201,10 @@ class DatabaseObjectsTest {
     @Test
     void aBackupAtAFollowerKeepsItsFilesAndTheNextLeaderFinishesTheErasure() {
         HangingStore mount = new HangingStore(folder.resolve("objects"));
-        Replicas.Server leader =
-                cluster.start("leader", "shop", cluster.objectsWith(new ObjectStoreSettings(() -> mount, RARELY)));
+        Replicas.Server leader = cluster.start(
+                "leader",
+                "shop",
+                cluster.objectsWith(new ObjectStoreSettings(() -> mount, CheckpointSchedule.every(RARELY))));
         Replicas.Server follower = cluster.start("follower", "shop", cluster.objects(RARELY));
         OpenDatabase database = leader.lead();
         AttachmentId large = attach(database);
@@ -217,6 +222,35 @@ class DatabaseObjectsTest {
         }
         Wait.until("the deletion of the file", () -> !Files.exists(file));
         assertAttached(follower.lead(), attach(follower.lead()));
+    }
+
+    @Test
+    void a_checkpoint_waits_until_the_log_has_grown_by_a_quarter_of_the_store_or_for_an_erasure() {
+        Replicas.Server loader = cluster.start("leader", "shop", cluster.objects(OFTEN));
+        OpenDatabase loaded = loader.lead();
+        AttachmentId photo = add(loaded, random(2_000));
+        IntStream.range(0, 20).forEach(i -> add(loaded, random(200_000 + i)));
+        cluster.awaitTrimmed("shop", loader.replica.status().offset(), () -> insert(loaded));
+        loader.close();
+        ClusterObjects objects = cluster.objectsWith(new ObjectStoreSettings(
+                () -> new FolderStore(folder.resolve("objects")), new CheckpointSchedule(OFTEN, true)));
+        Checkpoints checkpoints = new Checkpoints(objects.store(), cluster.topicOf("shop"));
+        CheckpointName ofLoad = checkpoints.list().getFirst();
+
+        // Each of two terms writes less than a quarter. The first one stays open while its successor catches up.
+        Replicas.Server leader = cluster.start("leader", "shop", objects);
+        IntStream.range(0, 4).forEach(i -> add(leader.lead(), random(210_000 + i)));
+        Replicas.Server successor = cluster.start("successor", "shop", objects);
+        assertSameStore(leader, successor);
+        leader.close();
+        OpenDatabase database = successor.lead();
+        assertThat(checkpoints.list().getFirst()).isEqualTo(ofLoad);
+        IntStream.range(0, 4).forEach(i -> add(database, random(220_000 + i)));
+        Wait.until("a checkpoint", () -> !checkpoints.list().getFirst().equals(ofLoad));
+
+        long beforeErasure = successor.hash().version();
+        assertThat(database.attachments().erase(photo)).isInstanceOf(Erasure.Done.class);
+        cluster.awaitTrimmed("shop", beforeErasure, () -> {});
     }
 
     private static byte[] random(int length) {
