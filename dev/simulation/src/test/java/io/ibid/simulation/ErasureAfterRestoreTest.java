@@ -13,7 +13,6 @@ import io.ibid.core.store.check.Check;
 import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
@@ -241,7 +240,7 @@ class ErasureAfterRestoreTest {
         shop.disconnect();
         assertThat(hasEvictedVersion(shop.till, "2")).isFalse();
         for (boolean isKept : List.of(true, false)) {
-            shop.lab.run(isKept ? StoreThreshold.PURGE_RECORD_MS.value() - 2 * DAY_MS : 4 * DAY_MS);
+            shop.lab.run(isKept ? 730 * DAY_MS - 2 * DAY_MS : 4 * DAY_MS);
             shop.lab.write(shop.server, t -> Lab.insert(t, "dogs", "published " + isKept));
             assertThat(hasEvictedVersion(shop.server, "2")).isEqualTo(isKept);
         }

@@ -6,7 +6,6 @@ import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Keys;
-import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
@@ -209,7 +208,7 @@ class StalePeerTest extends SessionFixture {
         leaveForFortyDays(false);
         assertThat(purgeRecords(server)).isEqualTo(1);
 
-        lab.run(StoreThreshold.PURGE_RECORD_MS.value());
+        lab.run(730 * DAY_MS);
         lab.write(server, t -> Lab.insert(t, "dogs", "published"));
 
         assertThat(purgeRecords(server)).isZero();

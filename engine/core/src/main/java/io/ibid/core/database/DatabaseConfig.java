@@ -31,6 +31,8 @@ public record DatabaseConfig(StoreIdentity identity, Parameters parameters, Sync
         return new Reaper.Rule(
                 tombstoneHours == 0 ? -1 : Math.min(tombstoneHours, Long.MAX_VALUE / HOUR_MS) * HOUR_MS,
                 Math.toIntExact(parameters.current().get(Catalogue.TOMBSTONE_REAP_BATCH_SIZE)),
-                sync.isServer() ? Long.MAX_VALUE : StoreThreshold.KEPT_CHAIN_COMMITS.value());
+                sync.isServer() ? Long.MAX_VALUE : StoreThreshold.KEPT_CHAIN_COMMITS.value(),
+                parameters.current().get(Catalogue.PURGE_RECORD_RETENTION_DAYS) * 24 * HOUR_MS,
+                parameters.current().get(Catalogue.EVICTED_VERSION_RETENTION_DAYS) * 24 * HOUR_MS);
     }
 }

@@ -118,11 +118,6 @@ public enum StoreThreshold implements Threshold {
 
     /** How long after opening the store first purges expired tombstones. */
     FIRST_PURGE_MS(Range.tunable(60_000, 200, 5_000)),
-    /**
-     * How long after a deletion the store recognizes stale copies of the document, although it has purged the
-     * tombstone. A server recognizes the versions that it has evicted for as long.
-     */
-    PURGE_RECORD_MS(Range.limit(2 * 365 * 24 * 3_600_000L)),
     /** How many commits of its chain a small peer keeps; it rejects older resume tokens. */
     KEPT_CHAIN_COMMITS(Range.tunable(65_536, 1, 100)),
     /** How many documents that the device may no longer have are evicted in one commit. */

@@ -37,8 +37,16 @@ public final class Reaper {
      * @param tombstoneTtlMs how long a tombstone is kept, counted from the DELETE; a negative value keeps it for ever
      * @param batchSize how many entries one step handles
      * @param chainCommitsKept how many of the newest commits the chain keeps; older resume tokens cannot be checked
+     * @param purgeRecordMs how long after a DELETE the store recognizes stale copies of the document
+     * @param evictedVersionMs how long after an EVICT a server recognizes the evicted version
      */
-    public record Rule(long tombstoneTtlMs, int batchSize, long chainCommitsKept) {
+    public record Rule(
+            long tombstoneTtlMs, int batchSize, long chainCommitsKept, long purgeRecordMs, long evictedVersionMs) {
+        /** Creates a rule that keeps all purge records and evicted versions. */
+        public Rule(long tombstoneTtlMs, int batchSize, long chainCommitsKept) {
+            this(tombstoneTtlMs, batchSize, chainCommitsKept, Long.MAX_VALUE, Long.MAX_VALUE);
+        }
+
         public Rule {
             if (batchSize < 1) {
                 throw new IllegalArgumentException("a batch of " + batchSize + " entries");
@@ -189,11 +197,13 @@ public final class Reaper {
                 if (seen == rule.batchSize) {
                     return cursor.key();
                 }
-                int hour = Keys.isEvictedVersion(cursor.key())
+                boolean isEviction = Keys.isEvictedVersion(cursor.key());
+                int hour = isEviction
                         ? EvictedVersion.decode(cursor.key(), cursor.value()).hour()
                         : PurgeRecords.Entry.decode(cursor.key(), cursor.value())
                                 .hour();
-                if (StoreThreshold.PURGE_RECORD_MS.isExceededBy(head.wallMs() - hour * HOUR_MS)) {
+                long leastAgeMs = head.wallMs() - (hour + 1L) * HOUR_MS;
+                if (leastAgeMs >= (isEviction ? rule.evictedVersionMs : rule.purgeRecordMs)) {
                     removals.add(new SidePut(cursor.key(), null));
                 }
             }
