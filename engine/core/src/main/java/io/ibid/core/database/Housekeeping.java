@@ -10,10 +10,12 @@ import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.progress.StoredTokens;
 import io.ibid.core.threshold.StoreThreshold;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.slf4j.Logger;
 
 /**
- * Expires remote peers that stay offline, and then purges the tombstones that only they still lacked. Runs soon after
+ * Expires remote peers that stay offline, with their reports, and then purges the tombstones that only they still lacked. Runs soon after
  * the database opens and then daily, in small steps between which other writers get the write lock. A failed step ends
  * the scan, and the next run starts over. Loop only.
  */
@@ -21,6 +23,7 @@ final class Housekeeping {
     private static final Logger LOG = Logs.of(Housekeeping.class);
 
     private static final long DAY_MS = 24 * 3_600_000L;
+    private static final long REPORTS_PER_STEP = 500;
 
     private final Database database;
     private final CoalescingTimer firstRun;
@@ -53,16 +56,43 @@ final class Housekeeping {
                     StoreThreshold.CLOCK_DOUBTED_AHEAD_MS.value() / DAY_MS);
             return;
         }
-        database.sync().expirePeers(values.get(Catalogue.PEER_STATE_RETENTION_DAYS) * DAY_MS);
+        long retentionMs = values.get(Catalogue.PEER_STATE_RETENTION_DAYS) * DAY_MS;
+        database.sync().expirePeers(retentionMs);
+        if (config.sync().isServer()) {
+            step(new ReportExpiry(
+                    knownPeers(),
+                    retentionMs,
+                    Math.min(REPORTS_PER_STEP, values.get(Catalogue.TOMBSTONE_REAP_BATCH_SIZE))));
+        }
         if (!isPurging) {
             step(reaper());
         }
+    }
+
+    /** Returns the keys of this peer, and of the remote ones that have not expired. */
+    private Set<String> knownPeers() {
+        Set<String> keys = new LinkedHashSet<>();
+        keys.add(config.sync().peerKey().toString());
+        database.sync().peers().all().forEach(peer -> keys.add(peer.key().toString()));
+        return keys;
     }
 
     /** Returns a new scan with the current settings. */
     private Reaper reaper() {
         SyncEngine sync = database.sync();
         return new Reaper(config.purgeRule(sync.tombstones().hours()), StoredTokens::evictionsReportedUpTo);
+    }
+
+    private void step(ReportExpiry expiry) {
+        database.writer().submit(head -> expiry.step(head, database.settings().writing()), decided -> {
+            if (decided instanceof Decided.Failed(Throwable cause)) {
+                LOG.warn(
+                        "Evicting the reports of expired devices failed and is retried at the next run: {}",
+                        cause.getMessage());
+            } else if (!expiry.isDone()) {
+                step(expiry);
+            }
+        });
     }
 
     private void step(Reaper reaper) {

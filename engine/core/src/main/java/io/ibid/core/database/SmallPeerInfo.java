@@ -40,6 +40,7 @@ import org.slf4j.Logger;
 public final class SmallPeerInfo {
     private static final Logger log = Logs.of(SmallPeerInfo.class);
 
+    static final String UPDATED_AT = "last_updated_at";
     private static final long GATHER_MS = 1_000;
 
     /** Each figure's name in the document, and its name in {@code system:system_info}. */
@@ -180,7 +181,7 @@ public final class SmallPeerInfo {
                 .put("device_name", Value.of(self.deviceName()))
                 .put("os", Value.of(self.os()))
                 .put(
-                        "last_updated_at",
+                        UPDATED_AT,
                         Value.of(Instant.ofEpochMilli(env.clock().wallMs()).toString()))
                 .put("sampled_at", sampledAt)
                 .put("user_id", Value.of(grant.userId()))
