@@ -266,7 +266,7 @@
     # The types of the other languages cannot hold an unknown priority.
     - {subscribe: SELECT * FROM flights, priority: Urgent, error: validation/invalid, message: priority, only: [cpp, csharp, go, js]}
     - execute: SELECT priority FROM system:sync_subscriptions ORDER BY query
-      until: {rows: [{priority: high}, {priority: normal}, {priority: low}, {priority: bulk}, {priority: normal}]}
+      ok: {rows: [{priority: high}, {priority: normal}, {priority: low}, {priority: bulk}, {priority: normal}]}
 
 - name: an invalid database id is rejected
   steps:

@@ -26,11 +26,11 @@ public final class Subscription implements AutoCloseable {
     public static Subscription open(
             Subscriptions subscriptions, Executor loop, SubscriptionQuery query, Priority priority, String text) {
         query.warnings().forEach(warning -> LOG.warn("{}: {}", warning, text));
-        subscriptions.admit(query);
+        subscriptions.admit(query, priority);
         loop.execute(() -> subscriptions.add(query, priority));
         return new Subscription(() -> {
             loop.execute(() -> subscriptions.remove(query, priority));
-            subscriptions.release(query);
+            subscriptions.release(query, priority);
         });
     }
 

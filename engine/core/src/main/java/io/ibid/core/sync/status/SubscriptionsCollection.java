@@ -14,7 +14,9 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -31,8 +33,8 @@ final class SubscriptionsCollection implements SystemCollection {
     private final Timers timers;
     private final Supplier<StatementOptions> options;
 
-    /** The operators' subscriptions by row id, each as it is listed until the loop has added it. */
-    private final ConcurrentSkipListMap<String, SubscriptionStatus> inserted = new ConcurrentSkipListMap<>();
+    /** The operators' subscriptions by row id. */
+    private final ConcurrentSkipListMap<String, Subscriptions.Registered> inserted = new ConcurrentSkipListMap<>();
 
     /** The ids of deleted rows that the status snapshot may still contain. */
     private final ConcurrentSkipListSet<String> deleted = new ConcurrentSkipListSet<>();
@@ -50,7 +52,7 @@ final class SubscriptionsCollection implements SystemCollection {
         return "sync_subscriptions";
     }
 
-    /** Reflects an INSERT or DELETE at once, although the loop applies it a little later. */
+    /** Reflects a registration, an INSERT or a DELETE at once, although the loop applies it a little later. */
     @Override
     public List<Value.Struct> rows() {
         List<Value.Struct> rows = new ArrayList<>();
@@ -62,11 +64,16 @@ final class SubscriptionsCollection implements SystemCollection {
                 rows.add(subscription.row());
             }
         }
-        inserted.forEach((id, subscription) -> {
+        SortedMap<String, Subscriptions.Registered> unlisted = new TreeMap<>();
+        for (Subscriptions.Registered registered : subscriptions.registered()) {
+            String id = registered.query().name();
             if (!listed.contains(id)) {
-                rows.add(subscription.row());
+                unlisted.merge(id, registered, (a, b) -> a.priority().compareTo(b.priority()) <= 0 ? a : b);
             }
-        });
+        }
+        for (Subscriptions.Registered waiting : unlisted.values()) {
+            rows.add(new SubscriptionStatus(waiting.query(), waiting.priority(), List.of(), false).row());
+        }
         return rows;
     }
 
@@ -78,9 +85,9 @@ final class SubscriptionsCollection implements SystemCollection {
         if (!row.get("_id").equals(Value.MISSING) && !row.get("_id").equals(Value.of(id))) {
             throw invalid("its _id is derived from query and args; leave it out");
         }
-        subscriptions.admit(query);
-        if (inserted.putIfAbsent(id, new SubscriptionStatus(query, priority, List.of(), false)) != null) {
-            subscriptions.release(query);
+        subscriptions.admit(query, priority);
+        if (inserted.putIfAbsent(id, new Subscriptions.Registered(query, priority)) != null) {
+            subscriptions.release(query, priority);
             if (policy == Target.Conflict.FAIL) {
                 throw new IbidException(
                         ErrorCode.QUERY_EVALUATION,
@@ -135,13 +142,13 @@ final class SubscriptionsCollection implements SystemCollection {
         if (!(id.value() instanceof Value.Text(String name))) {
             return false;
         }
-        SubscriptionStatus removed = inserted.remove(name);
+        Subscriptions.Registered removed = inserted.remove(name);
         if (removed == null) {
             return false;
         }
         deleted.add(name);
         applyOnLoop(() -> subscriptions.remove(removed.query(), removed.priority()));
-        subscriptions.release(removed.query());
+        subscriptions.release(removed.query(), removed.priority());
         timers.after(0, () -> deleted.remove(name));
         return true;
     }

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,12 @@ import org.jspecify.annotations.Nullable;
 public final class Subscriptions {
     /** @param references how often the query was added with each priority; no count is 0 */
     private record Counted(SubscriptionQuery query, TreeMap<Priority, Integer> references) {}
+
+    /** A query that a user has registered with a priority. */
+    public record Registered(SubscriptionQuery query, Priority priority) {}
+
+    /** How often each query of a synced collection is admitted and not released; no count is 0. Any thread. */
+    private final ConcurrentMap<Registered, Integer> registered = new ConcurrentHashMap<>();
 
     private final TreeMap<QueryKey, Counted> queries = new TreeMap<>();
     private final SubscriptionQuota quota = new SubscriptionQuota();
@@ -47,9 +55,10 @@ public final class Subscriptions {
      *
      * @throws io.ibid.core.error.IbidException {@code query/unsupported} beyond the limits of subscriptions
      */
-    public void admit(SubscriptionQuery query) {
+    public void admit(SubscriptionQuery query, Priority priority) {
         quota.acquire(query);
         if (!query.isSystem()) {
+            registered.compute(new Registered(query, priority), (same, count) -> count == null ? 1 : count + 1);
             hasEverAdmitted = true;
             onAdmitted.run();
             admissionListener.run();
@@ -57,7 +66,8 @@ public final class Subscriptions {
     }
 
     /** Frees the capacity that one call of {@link #admit} took. Any thread. */
-    public void release(SubscriptionQuery query) {
+    public void release(SubscriptionQuery query, Priority priority) {
+        registered.computeIfPresent(new Registered(query, priority), (same, count) -> count == 1 ? null : count - 1);
         quota.release(query);
         admissionListener.run();
     }
@@ -65,6 +75,11 @@ public final class Subscriptions {
     /** Returns the admitted queries of a collection, even if the loop has not added them yet. Any thread. */
     public List<SubscriptionQuery> admitted(String collection) {
         return quota.queries(collection);
+    }
+
+    /** Returns all admitted queries in any order, even if the loop has not added them yet. Any thread. */
+    public List<Registered> registered() {
+        return new ArrayList<>(registered.keySet());
     }
 
     /** Returns whether a query was admitted since the database was opened. Any thread. */
