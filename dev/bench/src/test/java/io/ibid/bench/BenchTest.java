@@ -33,6 +33,7 @@ final class BenchTest {
                         "query/update-by-index",
                         "query/insert-1000",
                         "query/parse",
+                        "query/after-deletions",
                         "query/beyond-cache");
         assertThat(Bench.named(List.of("store/insert-1")).stream().map(Benchmark::name))
                 .containsExactly("store/insert-1");

@@ -17,6 +17,7 @@ public final class QueryBenchmarks {
     public static List<Benchmark> all() {
         List<Benchmark> rows = new ArrayList<>(statements());
         rows.add(new ParseBenchmark("query/parse"));
+        rows.add(new AfterDeletionsBenchmark("query/after-deletions", 200_000));
         rows.add(beyondCache(
                 DOCUMENTS, statements().stream().map(Benchmark::name).toList()));
         return List.copyOf(rows);

@@ -89,6 +89,7 @@ public final class Database {
                 TimeUnit.HOURS.toMillis(parameters.current().get(Catalogue.CLOCK_AHEAD_HOURS_MAX)));
         store.limitMemory(memory.of(MemoryUse.WRITES), config.sync().unitBytesMax(), env.scratch());
         store.limitTombstoneIndex(memory.of(MemoryUse.TOMBSTONE_INDEX));
+        store.limitTombstoneRuns(memory.of(MemoryUse.TOMBSTONE_RUNS));
         if (config.sync().isServer()) {
             // A phone is suspended many times a day, and would add an actor to its documents each time.
             store.head().watchForSuspension();

@@ -14,6 +14,8 @@ public enum MemoryUse {
     /** The ids of tombstones, sorted by a field. A lookup without them reads the keys of all tombstones. */
     TOMBSTONE_INDEX(1, 16),
 
+    /** The ranges of ids in which scans have found only tombstones. Evicts the shorter ones. */
+    TOMBSTONE_RUNS(1, 32),
     /** Prepared statements. Evicts. */
     STATEMENT_CACHE(1, 32),
 

@@ -31,6 +31,7 @@ import io.ibid.core.store.read.SyncReads;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.read.SystemRows;
 import io.ibid.core.store.read.TombstoneIndex;
+import io.ibid.core.store.read.TombstoneRunCache;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Names;
 import io.ibid.core.store.record.StoreId;
@@ -57,6 +58,8 @@ public final class Store implements AutoCloseable {
     private final SystemRows systemRows = new SystemRows();
     private final TombstoneIndex tombstones =
             new TombstoneIndex(MemoryAccounts.ofHeap(Long.MAX_VALUE).of(MemoryUse.TOMBSTONE_INDEX));
+    private final TombstoneRunCache tombstoneRuns =
+            new TombstoneRunCache(MemoryAccounts.ofHeap(Long.MAX_VALUE).of(MemoryUse.TOMBSTONE_RUNS));
     private final Head head;
     private MemoryAccount account = MemoryAccounts.ofHeap(Long.MAX_VALUE).of(MemoryUse.WRITES);
     private WriteMemory batchMemory = new WriteMemory(account, Long.MAX_VALUE);
@@ -85,7 +88,7 @@ public final class Store implements AutoCloseable {
         this.hasNewMarker = opening.hasNewMarker();
         this.names = opening.names();
         this.wall = wall;
-        Published opened = new Published(opening.image(), systemRows, tombstones, new SyncReads());
+        Published opened = new Published(opening.image(), systemRows, tombstones, new SyncReads(), tombstoneRuns);
         this.head = new Head(opened, opening.lease(), wall, randomness, hardBoundMs);
         this.published = opened.acquire();
     }
@@ -142,6 +145,11 @@ public final class Store implements AutoCloseable {
         long batchBytes = Math.min(batchBytesMax, writes.shareBytes() / 2);
         limitBatches(batchBytes);
         spillTo(scratch, batchBytes / 2);
+    }
+
+    /** Bounds the memory of the {@link TombstoneRunCache}. */
+    public void limitTombstoneRuns(MemoryAccount memory) {
+        tombstoneRuns.limitMemory(memory);
     }
 
     /** Bounds the memory of the {@link TombstoneIndex}. */
@@ -278,7 +286,8 @@ public final class Store implements AutoCloseable {
                         opening.image().withVersion(previous.image().version() + 1),
                         systemRows,
                         tombstones,
-                        previous.syncReads()),
+                        previous.syncReads(),
+                        tombstoneRuns),
                 opening.lease());
         published = head.newest().acquire();
         previous.close();

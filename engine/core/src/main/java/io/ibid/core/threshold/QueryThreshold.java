@@ -118,6 +118,12 @@ public enum QueryThreshold implements Threshold {
     /** An estimate counts this many entries of a span, and uses the size on disk beyond them. */
     COUNTED_INDEX_ENTRIES(Range.tunable(16, 1, 3)),
 
+    /** A scan remembers a run of this many tombstones, so that later scans seek past it. */
+    TOMBSTONE_RUN_RECORDS(Range.tunable(16, 1, 2)),
+    /** Beyond this many runs of tombstones in a collection, the shorter ones are dropped. */
+    TOMBSTONE_RUNS(Range.tunable(32_768, 2, 8)),
+    /** After more changes of a collection, scans find its runs of tombstones again instead of updating them. */
+    TOMBSTONE_RUN_CHANGES(Range.tunable(65_536, 1, 16)),
     /** One step of the census of a declared collection reads this many documents. */
     CENSUS_STEP_DOCUMENTS(Range.tunable(256, 1, 8)),
 

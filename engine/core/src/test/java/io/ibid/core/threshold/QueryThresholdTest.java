@@ -16,6 +16,7 @@ import io.ibid.core.query.expression.Warnings;
 import io.ibid.core.query.legacy.LegacyCondition;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.storage.cache.CacheHistory;
+import io.ibid.core.store.DeletionModelTest;
 import io.ibid.core.store.IndexModelTest;
 import io.ibid.core.store.IndexSortTest;
 import io.ibid.core.store.SchemaOracleTest;
@@ -69,6 +70,7 @@ class QueryThresholdTest {
     private static void runOracles(int seed) {
         CacheHistory.run(seed, 300);
         IndexModelTest.run(seed);
+        DeletionModelTest.run(seed);
         IndexSortTest.compareWithScan(seed);
         if (seed % 8 == 0) {
             SchemaOracleTest.run(seed);

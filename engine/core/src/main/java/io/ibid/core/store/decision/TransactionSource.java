@@ -22,8 +22,11 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,10 @@ final class TransactionSource implements Source {
     private final Map<IndexShape, PendingPostings> postings = new LinkedHashMap<>();
     private final Map<String, PendingCount> counts = new LinkedHashMap<>();
     private final Map<TypedCollection, PendingCount> incompleteCounts = new LinkedHashMap<>(0);
+    private final Map<String, DrainedIds> drained = new LinkedHashMap<>(0);
+
+    /** The collections in which a scan has skipped an id before its first row. Only they pay for {@link DrainedIds}. */
+    private final Set<String> draining = new LinkedHashSet<>(0);
 
     TransactionSource(Image image, ReadSettings settings, PendingTable pendings, SnapshotSource base) {
         this.image = image;
@@ -61,11 +68,20 @@ final class TransactionSource implements Source {
     @Override
     public Rows scan(String collection, Span ids, boolean reverse, Typing typing) {
         IdRange range = base.range(collection, ids);
-        PendingStorage written = pendings.touches(collection) && !range.isEmpty() ? pendings.flush() : null;
+        if (!pendings.touches(collection) || range.isEmpty()) {
+            return new DocumentScan(base.snapshot(), collection, range, reverse, settings, typing);
+        }
+        PendingStorage written = pendings.flush();
+        Consumer<DocumentId> onSkipped = id -> draining.add(collection);
+        if (draining.contains(collection)) {
+            DrainedIds known = drained.computeIfAbsent(
+                    collection, name -> pendings.attach(new DrainedIds(image, name, hideHusks())));
+            range = known.beginScan(ids, reverse, range);
+            onSkipped = known.skipListener();
+        }
         DocumentScan stored = new DocumentScan(base.snapshot(), collection, range, reverse, settings, typing);
-        return written == null
-                ? stored
-                : new Merged(stored, new PendingScan(written, image, collection, range, reverse), reverse, typing);
+        return new Merged(
+                stored, new PendingScan(written, image, collection, range, reverse), reverse, typing, onSkipped);
     }
 
     @Override
@@ -175,12 +191,21 @@ final class TransactionSource implements Source {
         private @Nullable Record nextStored;
         private PendingScan.@Nullable Written nextWritten;
 
-        private Merged(DocumentScan stored, PendingScan written, boolean reverse, Typing typing) {
+        /** Receives the written ids that are skipped before the first row; null from that row on. */
+        private @Nullable Consumer<DocumentId> onSkipped;
+
+        private Merged(
+                DocumentScan stored,
+                PendingScan written,
+                boolean reverse,
+                Typing typing,
+                Consumer<DocumentId> onSkipped) {
+            this.onSkipped = onSkipped;
             this.stored = stored;
             this.written = written;
             this.reverse = reverse;
             this.typing = typing;
-            this.nextStored = stored.nextRecord();
+            this.nextStored = stored.nextUndeleted();
             this.nextWritten = written.next();
         }
 
@@ -195,13 +220,17 @@ final class TransactionSource implements Source {
                 int order = here == null ? 1 : there == null ? -1 : compare(here, there.key());
                 Record record = there == null || order < 0 ? here : there.record();
                 if (order <= 0) {
-                    nextStored = stored.nextRecord();
+                    nextStored = stored.nextUndeleted();
                 }
                 if (order >= 0) {
                     nextWritten = written.next();
                 }
                 if (record != null && record.isVisible(hideHusks())) {
+                    onSkipped = null;
                     return record.row(typing);
+                }
+                if (onSkipped != null && there != null && order >= 0) {
+                    onSkipped.accept(there.key().id());
                 }
             }
         }

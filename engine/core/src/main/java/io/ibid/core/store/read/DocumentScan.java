@@ -6,6 +6,7 @@ import io.ibid.core.query.data.Typing;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.Record;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,11 @@ public final class DocumentScan implements Rows {
     private final int idAt;
     private final @Nullable Cursor cursor;
     private byte[] passing = new byte[BYTES];
+    private final boolean reverse;
+
+    /** Null until the scan reaches a tombstone. */
+    private @Nullable TombstoneSkipper skipper;
+
     private boolean closed;
 
     public DocumentScan(
@@ -38,6 +44,7 @@ public final class DocumentScan implements Rows {
         this.collection = collection;
         this.settings = settings;
         this.rows = RowFactory.of(snapshot, collection, typing, settings);
+        this.reverse = reverse;
         this.idAt = range.idAt();
         this.cursor = range.isEmpty() || snapshot.image().collection(collection) == 0
                 ? null
@@ -46,9 +53,9 @@ public final class DocumentScan implements Rows {
 
     @Override
     public @Nullable Row next() {
-        Record record = nextRecord();
+        Record record = nextUndeleted();
         while (record != null && !record.isVisible(settings.hideHusks())) {
-            record = nextRecord();
+            record = nextUndeleted();
         }
         return record == null ? null : rows.row(record);
     }
@@ -68,16 +75,44 @@ public final class DocumentScan implements Rows {
                 records.value(passing);
             }
             Record record = image.passing(key, collection, idAt, passing, length);
+            report(record);
             if (record.isVisible(settings.hideHusks()) && test.test(rows.row(record))) {
                 return rows.row(record.kept());
             }
         }
+        report(null);
         return null;
     }
 
-    /** Returns the next record, tombstones and husks included. */
+    /** Returns the next record that is no tombstone, husks included. */
+    public @Nullable Record nextUndeleted() {
+        Record record;
+        do {
+            record = nextRecord();
+            report(record);
+        } while (record != null && record.isTombstone());
+        return record;
+    }
+
+    /** Reports the record on which the cursor stands, or null for the end. After a tombstone the cursor may move on. */
+    private void report(@Nullable Record record) {
+        if (record != null && record.isTombstone()) {
+            if (skipper == null) {
+                skipper = new TombstoneSkipper(snapshot, collection, Objects.requireNonNull(cursor), reverse);
+            }
+            skipper.onTombstone();
+        } else if (skipper != null) {
+            if (record == null) {
+                skipper.onEnd();
+            } else {
+                skipper.onDocument();
+            }
+        }
+    }
+
+    /** Returns the next record, tombstones and husks included. A scan that uses this method must use no other. */
     @Nullable
-    public Record nextRecord() {
+    Record nextRecord() {
         if (closed || cursor == null || !cursor.next()) {
             return null;
         }
@@ -92,6 +127,10 @@ public final class DocumentScan implements Rows {
                 cursor.close();
             }
             snapshot.close();
+            if (skipper != null) {
+                skipper.share();
+                skipper = null;
+            }
         }
     }
 }

@@ -1,8 +1,10 @@
 package io.ibid.core.store.read;
 
 import io.ibid.core.query.data.Span;
+import io.ibid.core.storage.SortedArrays;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.OrderedKey;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
@@ -48,6 +50,18 @@ public final class IdRange {
         ByteWriter out = new ByteWriter(64).bytes(prefix);
         OrderedKey.appendBody(out, value);
         return out.toByteArray();
+    }
+
+    /** Returns the part of the range that a scan reads from this id on. */
+    public IdRange startingAt(DocumentId id, boolean reverse) {
+        byte[] key = new ByteWriter(64)
+                .bytes(Arrays.copyOf(from, idAt))
+                .bytes(id.orderedKey())
+                .toByteArray();
+        if (reverse) {
+            return Arrays.compareUnsigned(key, to) < 0 ? new IdRange(from, SortedArrays.successor(key), idAt) : this;
+        }
+        return Arrays.compareUnsigned(from, key) < 0 ? new IdRange(key, to, idAt) : this;
     }
 
     byte[] from() {

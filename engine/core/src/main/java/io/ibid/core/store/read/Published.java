@@ -48,6 +48,7 @@ public final class Published implements AutoCloseable {
     private final SystemRows systemRows;
     private final TombstoneIndex tombstones;
     private final SyncReads syncReads;
+    private final TombstoneRunCache tombstoneRuns;
     private final Censuses censuses;
     private final ConcurrentHashMap<String, Metadata.Count> counts = new ConcurrentHashMap<>(1);
     private final AtomicInteger holders = new AtomicInteger(1);
@@ -69,12 +70,18 @@ public final class Published implements AutoCloseable {
     }
 
     /** Creates the first state of an opening. */
-    public Published(Image image, SystemRows systemRows, TombstoneIndex tombstones, SyncReads syncReads) {
+    public Published(
+            Image image,
+            SystemRows systemRows,
+            TombstoneIndex tombstones,
+            SyncReads syncReads,
+            TombstoneRunCache tombstoneRuns) {
         this(
                 image,
                 systemRows,
                 tombstones,
                 syncReads,
+                tombstoneRuns.next(),
                 new Censuses(),
                 new Position(new Object(), image.head().commit()));
     }
@@ -84,8 +91,10 @@ public final class Published implements AutoCloseable {
             SystemRows systemRows,
             TombstoneIndex tombstones,
             SyncReads syncReads,
+            TombstoneRunCache tombstoneRuns,
             Censuses censuses,
             Position purged) {
+        this.tombstoneRuns = tombstoneRuns;
         this.censuses = censuses;
         this.purged = purged;
         this.image = image;
@@ -101,7 +110,13 @@ public final class Published implements AutoCloseable {
      */
     public Published next(Image changed, boolean hasPurged) {
         return new Published(
-                changed, systemRows, tombstones, syncReads, censuses.next(), hasPurged ? position() : purged);
+                changed,
+                systemRows,
+                tombstones,
+                syncReads,
+                tombstoneRuns.next(),
+                censuses.next(),
+                hasPurged ? position() : purged);
     }
 
     public Position position() {
@@ -211,6 +226,10 @@ public final class Published implements AutoCloseable {
 
     Censuses censuses() {
         return censuses;
+    }
+
+    TombstoneRunCache tombstoneRuns() {
+        return tombstoneRuns;
     }
 
     TombstoneIndex tombstones() {
