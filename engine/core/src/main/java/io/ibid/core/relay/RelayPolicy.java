@@ -58,6 +58,9 @@ public record RelayPolicy(
     /** In reconciliation, distinguishes a version without a signature from the same version with one. */
     private static final Dot UNSIGNED_MARK = new Dot(1, Actor.ZERO);
 
+    /** The version by which WANT asks for the whole of a document that the peer holds without a signature. */
+    public static final VersionVector UNSIGNED_COPY = VersionVector.EMPTY.with(UNSIGNED_MARK);
+
     /**
      * The entries for one document: none, one or both of these.
      *
@@ -86,7 +89,12 @@ public record RelayPolicy(
 
     /** Returns whether the stored document is sent, and without a signature. */
     public boolean isSentAsUsual(DocumentKey key) {
-        return covers(own, key) && (!remoteVerifies || covers(remote, key));
+        return covers(own, key) && !remoteNeedsSignature(key);
+    }
+
+    /** Returns whether the remote peer needs a signature to pass the document on. */
+    public boolean remoteNeedsSignature(DocumentKey key) {
+        return remoteVerifies && !covers(remote, key);
     }
 
     /** Returns whether documents of the collection may be sent with the signatures that this peer has stored. */

@@ -29,7 +29,6 @@ public record RemotePeer(
         long capabilities,
         boolean isUpstream,
         @Nullable RemoteRights rights) {
-    private static final long HOUR_MS = 3_600_000;
 
     // A peer's authors are hashes of its keys. Only so many epochs are derived, and the author of any later epoch
     // counts as another peer's.
@@ -108,6 +107,16 @@ public record RemotePeer(
     /** Returns whether its RESUME names the commit of a token that it has dropped, and whether ours may. */
     public boolean namesDroppedTokens() {
         return has(Message.Hello.DROPPED_TOKENS);
+    }
+
+    /** Returns whether its WANT names what a filtered query selects only there. Release 0.1.0 gives up on many. */
+    public boolean namesDepartedDocuments() {
+        return has(Message.Hello.REFUSALS);
+    }
+
+    /** Returns whether it can reconcile any query without the expired tombstones. */
+    public boolean abridgesComparisons() {
+        return has(Message.Hello.ABRIDGED_COMPARISONS);
     }
 
     /** Returns whether it accepts a new credential within a session. */
@@ -189,6 +198,6 @@ public record RemotePeer(
 
     /** Returns the hour since 1970 of the oldest tombstones that the peer keeps; 0 if it keeps all. */
     public long keepsTombstonesFrom(long wallMs) {
-        return tombstoneTtlHours == 0 ? 0 : Math.max(0, wallMs / HOUR_MS - tombstoneTtlHours);
+        return TombstoneTtl.oldestHour(tombstoneTtlHours, wallMs);
     }
 }

@@ -10,6 +10,7 @@ import org.slf4j.Logger;
  */
 public final class TombstoneTtl {
     private static final Logger log = Logs.of(TombstoneTtl.class);
+    private static final long HOUR_MS = 3_600_000;
 
     private long configuredHours;
     private boolean resurrects;
@@ -37,6 +38,11 @@ public final class TombstoneTtl {
     /** Returns the number of hours that applies. */
     public long hours() {
         return isCapped() ? serverHours : configuredHours;
+    }
+
+    /** Returns the hour since 1970 of the oldest tombstones that a lifetime keeps; 0 if it keeps all. */
+    public static long oldestHour(long lifetimeHours, long wallMs) {
+        return lifetimeHours == 0 ? 0 : Math.max(0, wallMs / HOUR_MS - lifetimeHours);
     }
 
     public void setResurrects(boolean resurrects) {

@@ -110,6 +110,10 @@ final class QueryReconciliation {
 
     private final ReceiveContext context;
     private final RelayPolicy relay;
+
+    /** The version that WANT names for a copy which lacks its signature. */
+    private final VersionVector unsignedCopy;
+
     private final SessionKey key;
     private final long query;
     private final Selection selection;
@@ -120,6 +124,9 @@ final class QueryReconciliation {
     private Phase phase = new Phase.Fingerprinting();
     private int rounds;
     private int differences;
+
+    /** Whether the sender has left its expired tombstones out of the comparison. */
+    private boolean isAbridged;
 
     /** The unselected copies that WANT names besides the differences; null if there are none. */
     private @Nullable UnselectedCopies copies;
@@ -135,6 +142,7 @@ final class QueryReconciliation {
         this.slice = slice;
         this.context = context;
         this.relay = context.access().relayPolicy(context.remote());
+        this.unsignedCopy = context.remote().abridgesComparisons() ? RelayPolicy.UNSIGNED_COPY : VersionVector.EMPTY;
         this.key = key;
         this.query = query;
         this.selection = selection;
@@ -201,8 +209,19 @@ final class QueryReconciliation {
                 offerSurplus(selection::selects, () -> {});
                 finish(null);
             }
+            case ReconStep.Abridged abridged -> onAbridged();
             case ReconStep.Ranges(List<Range> ranges) -> onRanges(ranges);
             default -> throw new AssertionError("not a step of the sender: " + step);
+        }
+    }
+
+    private void onAbridged() {
+        if (isAbridged || !(phase instanceof Phase.Opened)) {
+            throw new ProtocolException("RECON of query " + query + " out of order");
+        }
+        isAbridged = true;
+        if (slice != null) {
+            slice.countSurplus();
         }
     }
 
@@ -240,7 +259,7 @@ final class QueryReconciliation {
 
     /**
      * Requests the documents that we lack, and those that a filtered query selects only in our version: the sender may
-     * have a later version that has left the query.
+     * have a later version that has left the query. In an abridged comparison it may likewise have a tombstone.
      *
      * <p>When the differences are too many to name, or not all known, a new query is sent whole, and the sender then
      * asks what we hold. A sender cannot do that for a complete query, so anti-entropy repairs as many documents as it
@@ -249,7 +268,7 @@ final class QueryReconciliation {
     private void conclude(Reconciliation state, boolean knowsAllDifferences) {
         SortedSet<Long> surplus = new TreeSet<>(state.surplus());
         surplus.removeAll(state.wanted());
-        SortedSet<Long> departed = selection.isFiltered() ? surplus : Collections.emptySortedSet();
+        SortedSet<Long> departed = selection.isFiltered() || isAbridged ? surplus : Collections.emptySortedSet();
         boolean namesAll = knowsAllDifferences
                 && !SyncThreshold.RECONCILIATION_WANTED.isExceededBy(
                         state.wanted().size() + departed.size());
@@ -288,11 +307,13 @@ final class QueryReconciliation {
     }
 
     private SortedMap<Long, VersionVector> withOwnVersions(SortedMap<Long, VersionVector> wanted, Published snapshot) {
-        selection.find(snapshot, key.hash(), context.comparable(), wanted.keySet(), (record, hash) -> {
-            if (!relay.lacksSignature(snapshot, record)) {
-                wanted.put(hash, record.vv());
-            }
-        });
+        selection.find(
+                snapshot,
+                key.hash(),
+                context.comparable(),
+                wanted.keySet(),
+                (record, hash) ->
+                        wanted.put(hash, relay.lacksSignature(snapshot, record) ? unsignedCopy : record.vv()));
         return wanted;
     }
 

@@ -40,7 +40,7 @@ public final class ItemSet {
      * sets are equal.
      */
     public static final class Builder {
-        private long[] cells = new long[WIDTH * 64];
+        private long[] cells = new long[WIDTH * 4];
         private int size;
         private Fingerprint sum = Fingerprint.EMPTY;
 
@@ -55,6 +55,13 @@ public final class ItemSet {
             cells[at + 3] = item.low();
             sum = sum.plus(item.high(), item.low());
             return this;
+        }
+
+        public void addAll(Builder other) {
+            for (int at = 0; at < WIDTH * other.size; at += WIDTH) {
+                add(new Item(
+                        new SortKey(other.cells[at], other.cells[at + 1]), other.cells[at + 2], other.cells[at + 3]));
+            }
         }
 
         public int size() {

@@ -10,7 +10,7 @@ public final class Slice {
 
     private final SortKey start;
     private final int documents;
-    private final boolean countsSurplus;
+    private boolean countsSurplus;
     private SortKey end = SortKey.END;
     private long messageWeight;
     private long surplus;
@@ -29,6 +29,11 @@ public final class Slice {
 
     public int documents() {
         return documents;
+    }
+
+    /** Notes, before the first ranges, that the receiver will name the documents that only it has after all. */
+    public void countSurplus() {
+        countsSurplus = true;
     }
 
     void startMessage() {

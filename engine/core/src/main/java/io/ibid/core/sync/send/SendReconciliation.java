@@ -2,11 +2,13 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.CheckedPhase;
+import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.peer.TombstoneTtl;
 import io.ibid.core.sync.reconcile.Fingerprint;
-import io.ibid.core.sync.reconcile.ItemSet;
 import io.ibid.core.sync.reconcile.Range;
 import io.ibid.core.sync.reconcile.Reconciliation;
 import io.ibid.core.sync.subscription.Selection;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * remote peer            sender                     phase afterwards
  * OPEN (fingerprint) --&gt;                            FINGERPRINTING
  *                    &lt;-- EQUAL or DECLINED          finished
- *                    &lt;-- RANGES                     COMPARING_RANGES
+ *                    &lt;-- perhaps ABRIDGED; RANGES   COMPARING_RANGES
  * REPLIES            --&gt;
  *                    &lt;-- RANGES, and so on
  * WANT               --&gt;                            COLLECTING_WANTS
@@ -81,11 +83,13 @@ final class SendReconciliation {
         private final RemoteSubscription subscription;
         private final Selection selection;
         private final long commit;
+        private final TombstoneHorizon horizon;
         private Phase phase = new Phase.Fingerprinting();
 
         private int receivedMessages;
 
-        Run(RemoteSubscription subscription, Selection selection, long commit) {
+        Run(RemoteSubscription subscription, Selection selection, long commit, TombstoneHorizon horizon) {
+            this.horizon = horizon;
             this.subscription = subscription;
             this.selection = selection;
             this.commit = commit;
@@ -216,7 +220,7 @@ final class SendReconciliation {
         Selection selection = Selection.of(subscription.query(), snapshot)
                 .within(collection ->
                         access.isInScope(remote, collection) && !subscription.keepsPositionOf(collection));
-        Run run = new Run(subscription, selection, snapshot.commitId());
+        Run run = new Run(subscription, selection, snapshot.commitId(), horizonOf(subscription));
         current = run;
         if (selection.collections().stream().allMatch(collection -> access.mayReadAll(remote, collection))
                 && reuseReceiversScan(run, theirs)) {
@@ -225,10 +229,31 @@ final class SendReconciliation {
         }
         offload(
                 run,
-                () -> Optional.ofNullable(selection.items(
-                        snapshot, context.key().hash(), context.readable(), access.relayPolicy(remote))),
+                () -> scanItems(run, snapshot, access.relayPolicy(remote), theirs),
                 snapshot::close,
                 ours -> ours.ifPresentOrElse(items -> compareFingerprints(run, items, theirs), () -> decline(run)));
+    }
+
+    private TombstoneHorizon horizonOf(RemoteSubscription subscription) {
+        long nowMs = context.env().clock().wallMs();
+        long keptFrom = TombstoneTtl.oldestHour(context.host().tombstones().hours(), nowMs);
+        RemotePeer remote = context.remote();
+        return TombstoneHorizon.of(
+                new TombstoneHorizon.Party(context.config().isServer(), keptFrom),
+                new TombstoneHorizon.Party(remote.isServer(), remote.keepsTombstonesFrom(nowMs)),
+                subscription.isComplete());
+    }
+
+    /** Runs off the loop. Returns nothing if the subscription selects too many documents. */
+    private Optional<ComparedItems> scanItems(Run run, Published snapshot, RelayPolicy relay, Fingerprint theirs) {
+        ComparedItems items = new ComparedItems(run.horizon);
+        if (!run.selection.addItems(snapshot, context.key().hash(), context.readable(), relay, items::setOf)) {
+            return Optional.empty();
+        }
+        RemotePeer remote = context.remote();
+        items.fitTo(
+                theirs, run.selection.isFiltered() ? remote.namesDepartedDocuments() : remote.abridgesComparisons());
+        return Optional.of(items);
     }
 
     /**
@@ -254,15 +279,18 @@ final class SendReconciliation {
         finishWithoutComparing(run.subscription);
     }
 
-    private void compareFingerprints(Run run, ItemSet.Builder items, Fingerprint theirs) {
-        Fingerprint ours = items.fingerprint();
+    private void compareFingerprints(Run run, ComparedItems items, Fingerprint theirs) {
+        Fingerprint ours = items.compared().fingerprint();
         if (Ablation.RECONCOUNT.isOn() ? ours.count() == theirs.count() : ours.equals(theirs)) {
             sendWithTimeout(run, new ReconStep.Equal());
             finish(run.subscription, run.commit, List.of());
             return;
         }
-        offload(run, () -> new Reconciliation(items.build(), false), () -> {}, ranges -> {
+        offload(run, () -> new Reconciliation(items.compared().build(), false), () -> {}, ranges -> {
             run.transitionTo(new Phase.ComparingRanges(ranges));
+            if (items.isAbridged() && !run.selection.isFiltered()) {
+                send(run.subscription, new ReconStep.Abridged());
+            }
             sendWithTimeout(run, new ReconStep.Ranges(ranges.open()));
         });
     }
@@ -320,13 +348,25 @@ final class SendReconciliation {
     private List<Message.NeededDocument> lookUp(Run run, Map<Long, VersionVector> wanted, Published snapshot) {
         List<Message.NeededDocument> missing = new ArrayList<>();
         run.selection.find(snapshot, context.key().hash(), context.readable(), wanted.keySet(), (record, hash) -> {
-            VersionVector theirs = Objects.requireNonNull(wanted.get(hash));
+            VersionVector named = Objects.requireNonNull(wanted.get(hash));
+            if (run.horizon.hasExpired(record) && holdsNoCopy(record.key(), named)) {
+                return;
+            }
+            VersionVector theirs = named.equals(RelayPolicy.UNSIGNED_COPY) ? VersionVector.EMPTY : named;
             // Where the versions differ, the remote peer's may be the newer one.
             if (!record.vv().isAtMost(theirs)) {
                 missing.add(new Message.NeededDocument(record.key(), theirs));
             }
         });
         return missing;
+    }
+
+    /** A peer of an earlier release also names the empty version for a copy that lacks its signature. */
+    private boolean holdsNoCopy(DocumentKey key, VersionVector named) {
+        RemotePeer remote = context.remote();
+        return named.size() == 0
+                && (remote.abridgesComparisons()
+                        || !context.access().relayPolicy(remote).remoteNeedsSignature(key));
     }
 
     // ---- finishing

@@ -113,6 +113,7 @@ final class Handshake {
                 | Message.Hello.BASELINES
                 | Message.Hello.PARTIAL_RESETS
                 | Message.Hello.RENEWALS
+                | Message.Hello.ABRIDGED_COMPARISONS
                 | Message.Hello.LOSSES
                 | Message.Hello.OPENING_ACTORS
                 | Message.Hello.DROPPED_TOKENS

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -67,18 +68,28 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
     /** Finds the items of a reconciliation. Returns null if there are too many. */
     public ItemSet.@Nullable Builder items(Published published, ItemHash hash, Permitted permitted, RelayPolicy relay) {
         ItemSet.Builder items = new ItemSet.Builder();
+        return addItems(published, hash, permitted, relay, record -> items) ? items : null;
+    }
+
+    /** Adds each item of a reconciliation to the set that is chosen for it. Returns false if there are too many. */
+    public boolean addItems(
+            Published published,
+            ItemHash hash,
+            Permitted permitted,
+            RelayPolicy relay,
+            Function<Record, ItemSet.Builder> setOf) {
+        int[] added = {0};
         Predicate<Record> add = record -> {
             if (selects(record)) {
-                if (SyncThreshold.RECONCILED_DOCUMENTS.isReachedBy(items.size())) {
+                if (SyncThreshold.RECONCILED_DOCUMENTS.isReachedBy(added[0]++)) {
                     return false;
                 }
-                items.add(hash.item(record.key(), relay.compared(published, record)));
+                setOf.apply(record).add(hash.item(record.key(), relay.compared(published, record)));
             }
             return true;
         };
-        boolean fits = collections.stream()
+        return collections.stream()
                 .allMatch(name -> finder(published, name, permitted).scanWhile(add));
-        return fits ? items : null;
     }
 
     private DocumentFinder finder(Published published, String collection, Permitted permitted) {

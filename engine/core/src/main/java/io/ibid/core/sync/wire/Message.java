@@ -105,6 +105,8 @@ public sealed interface Message {
         public static final long FOLLOWS_SETS = 4_194_304;
         /** {@link Resume#droppedCommit} is sent and understood. */
         public static final long DROPPED_TOKENS = 8_388_608;
+        /** {@link ReconStep.Abridged} is understood, and WANT marks the copies that lack a signature. */
+        public static final long ABRIDGED_COMPARISONS = 67_108_864;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;

@@ -19,6 +19,7 @@ final class ReconCodec {
     private static final int PLAIN = 4;
     private static final int REPLIES = 5;
     private static final int DECLINED = 6;
+    private static final int ABRIDGED = 7;
     /** The size of a hash and an empty vector. */
     private static final int WANTED_BYTES_MIN = 9;
 
@@ -43,6 +44,7 @@ final class ReconCodec {
             case ReconStep.Plain plain -> out.u8(PLAIN);
             case ReconStep.Replies(List<Range> ranges) -> RangeCodec.write(out.u8(REPLIES), ranges);
             case ReconStep.Declined declined -> out.u8(DECLINED);
+            case ReconStep.Abridged abridged -> out.u8(ABRIDGED);
         }
     }
 
@@ -56,6 +58,7 @@ final class ReconCodec {
             case PLAIN -> new ReconStep.Plain();
             case REPLIES -> new ReconStep.Replies(RangeCodec.read(in, ReconStep.RANGES_MAX));
             case DECLINED -> new ReconStep.Declined();
+            case ABRIDGED -> new ReconStep.Abridged();
             default -> throw new ProtocolException("RECON of the unknown kind " + kind);
         };
     }

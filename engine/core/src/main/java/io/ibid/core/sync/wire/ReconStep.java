@@ -15,7 +15,7 @@ public sealed interface ReconStep {
 
     /** Returns whether the sender of the direction sends this step, rather than its receiver. */
     default boolean isFromSender() {
-        return this instanceof Equal || this instanceof Ranges || this instanceof Declined;
+        return this instanceof Equal || this instanceof Ranges || this instanceof Declined || this instanceof Abridged;
     }
 
     /** Receiver: the fingerprint of its documents. {@link Fingerprint#EMPTY} asks for everything. */
@@ -30,6 +30,12 @@ public sealed interface ReconStep {
             ranges = List.copyOf(ranges);
         }
     }
+
+    /**
+     * Sender, before its first ranges: these leave out expired tombstones. So WANT must also name the documents that
+     * only the receiver has, since they may be deleted.
+     */
+    record Abridged() implements ReconStep {}
 
     /** Receiver: its documents in the ranges that are not settled. */
     record Replies(List<Range> ranges) implements ReconStep {
