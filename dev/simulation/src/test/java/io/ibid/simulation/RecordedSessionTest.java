@@ -8,6 +8,8 @@ import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.HeldStep;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.SetsStep;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Oracle;
@@ -38,7 +40,7 @@ class RecordedSessionTest extends SessionFixture {
     private static final String RESOURCES = "src/test/resources/io/ibid/simulation/sessions";
 
     private static final List<String> KEPT =
-            List.of("2026-11", "2026-12", "0.1.0", "refusals", "0.2.0", "renewal", "resuming", "0.3.0", "sets");
+            List.of("2026-11", "2026-12", "0.1.0", "refusals", "0.2.0", "renewal", "resuming", "0.3.0", "sets", "differences");
 
     private final List<String> frames = new ArrayList<>();
     private final TreeSet<String> kinds = new TreeSet<>();
@@ -90,6 +92,7 @@ class RecordedSessionTest extends SessionFixture {
         aRefusal();
         aRenewal();
         aChangeOfSets();
+        aCounterOfManyWriters();
         Files.writeString(Path.of(RESOURCES, System.getProperty("ibid.corpus.session") + ".txt"), told(frames));
     }
 
@@ -213,6 +216,25 @@ class RecordedSessionTest extends SessionFixture {
             Lab.delete(t, "members", "offline");
         });
         lab.run(500);
+    }
+
+    /** Entries are differences, until their unused bases are dropped. */
+    private void aCounterOfManyWriters() {
+        try (Tuning.Scope scope =
+                Tuning.production().with(SyncThreshold.UNUSED_BASE_MS, 1_000).install()) {
+            connect();
+            lab.write(server, t -> Lab.insert(t, "cars", "total", "x", 1));
+            for (int i = 0; i < 12; i++) {
+                if (i % 4 == 0) {
+                    device.die(false);
+                    lab.start(device, List.of(server), CARS);
+                }
+                lab.run(500);
+                lab.write(i % 2 == 0 ? device : server, t -> ManyWritersTest.increment(t, "total"));
+            }
+            lab.write(server, t -> Lab.delete(t, "cars", "total"));
+            lab.run(15_000);
+        }
     }
 
     private void aRenewal() {

@@ -153,6 +153,7 @@ class SyncThresholdTest extends SessionFixture {
                         SyncThreshold.OFFERED_PAGE_DOCUMENTS, 1);
         new PriorityTest().an_urgent_query_that_stalls_holds_the_bulk_back_for_ten_seconds();
         new PriorityTest().a_bulk_that_has_just_begun_starts_over_only_once();
+        new ManyWritersTest().counters_stay_exact_beyond_the_limits_of_bases();
         new MassEvictionTest().a_sender_that_receives_too_many_evictions_reconnects_once();
     }
 

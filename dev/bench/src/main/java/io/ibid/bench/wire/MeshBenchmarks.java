@@ -12,6 +12,7 @@ public final class MeshBenchmarks {
                 new FirstContactBenchmark("mesh/first-contact"),
                 new HopsBenchmark("mesh/hops", 1, 8, 30),
                 new IdleBytesBenchmark("mesh/idle-bytes", 50, 8_000),
-                new DuplicatesBenchmark("mesh/duplicates", 20, 100));
+                new DuplicatesBenchmark("mesh/duplicates", 20, 100),
+                new MeetingBenchmark("mesh/meeting", 32, 100));
     }
 }

@@ -13,6 +13,7 @@ public final class WireBenchmarks {
                 new SustainedBenchmark("sync/sustained-updates", 4, 5),
                 new CrowdBenchmark("sync/hundred-peers", 100, 200),
                 new OneFieldBenchmark("wire/one-field", 20),
+                new PastWritersBenchmark("wire/past-writers", 1_000),
                 new ReturnBenchmark("wire/return", 20_000),
                 new ScanBenchmark("wire/scan", 50_000),
                 new EqualSetsBenchmark("wire/equal-sets", 100_000, 0),

@@ -27,6 +27,7 @@ class WireBenchmarksTest {
                         "sync/sustained-updates",
                         "sync/hundred-peers",
                         "wire/one-field",
+                        "wire/past-writers",
                         "wire/return",
                         "wire/scan",
                         "wire/equal-sets",
@@ -111,9 +112,17 @@ class WireBenchmarksTest {
     }
 
     @Test
+    @Tag("long")
+    void past_and_concurrent_writers_are_measured_in_bytes() throws Exception {
+        assertThat(value(new PastWritersBenchmark("wire/test", 20))).isBetween(20.0, 120.0);
+        assertThat(value(new MeetingBenchmark("mesh/test", 5, 10))).isPositive();
+    }
+
+    @Test
     void the_mesh_rows_have_the_names_that_scripts_ask_for() {
         assertThat(MeshBenchmarks.all().stream().map(Benchmark::name))
-                .containsExactly("mesh/first-contact", "mesh/hops", "mesh/idle-bytes", "mesh/duplicates");
+                .containsExactly(
+                        "mesh/first-contact", "mesh/hops", "mesh/idle-bytes", "mesh/duplicates", "mesh/meeting");
     }
 
     @Test

@@ -105,6 +105,8 @@ public final class SimulatedPeer {
     /** The largest frame. A change takes effect at the next start. */
     public int frameBytesMax = 1 << 20;
 
+    public long heapBytes = HEAP_BYTES;
+
     /**
      * Whether this peer believes a remote peer without a login that claims to be a server. A change takes effect at the
      * next session.
@@ -405,7 +407,7 @@ public final class SimulatedPeer {
         }
 
         private Database open() {
-            MemoryAccounts memory = MemoryAccounts.ofHeap(HEAP_BYTES);
+            MemoryAccounts memory = MemoryAccounts.ofHeap(heapBytes);
             StoreIdentity identity = new StoreIdentity(databaseId, key, residence());
             FileDisk files = files();
             if (files == null || isServer) {

@@ -96,6 +96,11 @@ public final class MemoryAccount {
         return Math.max(0, budget.freeBytes(use));
     }
 
+    /** Returns what all databases together keep for this use. */
+    public long usedBytesOfAll() {
+        return budget.usedBytes(use);
+    }
+
     public long usedBytes() {
         long bytes = usedBytes.get();
         return bytes == CLOSED ? 0 : bytes;

@@ -36,6 +36,8 @@ public enum MemoryUse {
      * remote peer has staged.
      */
     SYNC_STAGING(1, 16),
+    /** What links have carried of documents with many writers. Entries are sent in full. */
+    SYNC_BASES(1, 16),
 
     /** The values of the sync messages that are being handled. Ends the session. */
     SYNC_MESSAGES(1, 4),

@@ -85,6 +85,16 @@ public enum SyncThreshold implements Threshold {
     DICTIONARY_VALUE_BYTES(Range.tunable(256, 2, 12)),
     /** The longest version vector that a dictionary keeps with its document. */
     DICTIONARY_VECTOR_ACTORS(Range.tunable(64, 0, 2)),
+    /** The actors and epochs from which a document gets a base on the live lane, even without siblings. */
+    BASE_ITEMS(Range.tunable(4, 1, 3)),
+    /** The most bases of one lane. */
+    LANE_BASES(Range.tunable(1_024, 1, 8)),
+    /** The most bytes of one lane's bases. A document with the most writers and three counters fits. */
+    LANE_BASES_BYTES(Range.tunable(24 << 20, 1_500, 8_000)),
+    /** The most bytes of the bases that the entries of one CHUNK name, unless only one entry names a base. */
+    CHUNK_BASES_BYTES(Range.tunable(1 << 20, 500, 3_000)),
+    /** The period at whose end a sender drops the bases that it has not used in it. */
+    UNUSED_BASE_MS(Range.tunable(6 * 3_600_000, 100, 5_000)),
     /** Bytes that a sender may send on a lane before it is granted credit. */
     INITIAL_CREDIT_BYTES(Range.tunable(64 << 10, 100, 2_000)),
     /** The staged bytes up to which a backfill starts over to make way for a more urgent one. */

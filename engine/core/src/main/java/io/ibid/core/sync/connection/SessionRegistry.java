@@ -10,6 +10,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.SetWatcher;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.SnapshotExpiredException;
 import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.store.image.SidePut;
@@ -27,6 +28,7 @@ import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.session.SessionHost;
 import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.sync.status.SyncStatus;
+import io.ibid.core.sync.wire.BasePool;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.LinkTerms.Origin;
 import java.util.ArrayList;
@@ -73,6 +75,7 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
     private final SyncHost host;
     private final ReceiverRegistry receivers;
     private final SetWatcher setWatcher;
+    private final BasePool basePool;
     private final Admission admission;
     private final DiscoveredLinks discovered;
     private final DisconnectLog disconnectLog = new DisconnectLog();
@@ -105,6 +108,7 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
         this.host = host;
         this.receivers = receivers;
         this.setWatcher = setWatcher;
+        this.basePool = new BasePool(host.env().memory().of(MemoryUse.SYNC_BASES));
         this.discovered = new DiscoveredLinks(host, this);
         this.rejections = new RecentRejections(host.env().clock());
         this.admission =
@@ -169,6 +173,11 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
     @Override
     public SetWatcher setWatcher() {
         return setWatcher;
+    }
+
+    @Override
+    public BasePool basePool() {
+        return basePool;
     }
 
     public void endRevoked(Revocation.Lookup revocations) {

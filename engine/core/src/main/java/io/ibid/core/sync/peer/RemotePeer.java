@@ -119,6 +119,11 @@ public record RemotePeer(
         return has(Message.Hello.ABRIDGED_COMPARISONS);
     }
 
+    /** Returns whether it reads entries that name only their differences from earlier ones. */
+    public boolean readsDifferences() {
+        return has(Message.Hello.DIFFERENCES);
+    }
+
     /** Returns whether it accepts a new credential within a session. */
     public boolean supportsRenewal() {
         return has(Message.Hello.RENEWALS);

@@ -1,7 +1,9 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.storage.Batch;
+import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,9 @@ final class Staging {
      * A segment holds this fraction of what was staged before it, so their number grows with the logarithm of the size.
      */
     private static final int SEGMENTS_PER_SIZE = 128;
+
+    /** Credit does not count what bases add to entries, so this bounds the memory of those that wait for the disk. */
+    private static final long UNWRITTEN_BASE_BYTES_MAX = 128 << 20;
 
     private final StagingStorage.Allowance memory;
     private final CreditWindow credit;
@@ -41,6 +46,11 @@ final class Staging {
     private @Nullable Batch pending;
 
     private long pendingCreditBytes;
+    /** The sum of {@link Message.Entry#baseBytes} over the entries that have spilled. */
+    private long spilledBaseBytes;
+    /** The part of that sum that is written. */
+    private long writtenBaseBytes;
+
     private long writesStarted;
     private long writesDone;
 
@@ -90,6 +100,11 @@ final class Staging {
 
     /** Adds entries as one block, unless a segment must end among them. */
     void add(List<Message.Entry> entries) {
+        if (spilledBaseBytes - writtenBaseBytes > UNWRITTEN_BASE_BYTES_MAX) {
+            throw new ProtocolException(
+                    FaultCode.BUSY,
+                    "changes arrive faster than the disk stages them; the next session resumes the transfer");
+        }
         for (int from = 0; from < entries.size(); ) {
             if (open == null) {
                 entriesLeft = runLength.applyAsInt(entries.get(from));
@@ -116,6 +131,9 @@ final class Staging {
         }
         open = open == null ? new Segment(new Blocks(memory), false) : open;
         open.add(block, this::pendingBatch);
+        if (pending != null) {
+            entries.forEach(entry -> spilledBaseBytes += entry.baseBytes());
+        }
     }
 
     /** Adds the bytes of an entry whose end did not arrive. */
@@ -164,11 +182,13 @@ final class Staging {
             return;
         }
         long creditBytes = pendingCreditBytes;
+        long baseBytes = spilledBaseBytes;
         pending = null;
         pendingCreditBytes = 0;
         writesStarted++;
         memory.storage().write(batch, failure -> {
             writesDone++;
+            writtenBaseBytes = baseBytes;
             if (failure != null) {
                 onFailure.accept(failure);
                 return;

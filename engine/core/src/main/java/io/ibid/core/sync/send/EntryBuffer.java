@@ -79,6 +79,8 @@ final class EntryBuffer {
 
     private long heldBytes;
     private final Deque<Reference> references = new ArrayDeque<>(0);
+    /** The positions after {@link #start} that no CHUNK may span; see {@link LaneWriter#lastStartsChunk}. */
+    private final Deque<Long> chunkEnds = new ArrayDeque<>(0);
     /**
      * The checkpoints that no CHUNK has reported yet. Allocated on demand and dropped at the CUT, to keep idle sessions
      * small.
@@ -190,6 +192,9 @@ final class EntryBuffer {
     }
 
     private void onEncoded(int bytes) {
+        if (out.lane(lane).lastStartsChunk() && end > start) {
+            chunkEnds.add(end);
+        }
         if (remote.hasPieces()) {
             for (Piece piece : out.lane(lane).piecesOfLast(bytes)) {
                 Integer index = remote.usePiece(piece.hash());
@@ -253,9 +258,14 @@ final class EntryBuffer {
 
     // ---- taking
 
-    /** Returns the bytes that CHUNKs may take now: those before the next reference. */
+    /** Returns the bytes that a CHUNK may take now: those before the next reference, and before its forced end. */
     int sendableBytes() {
-        return (int) ((references.isEmpty() ? end : references.element().position) - start);
+        long limit = references.isEmpty() ? end : references.element().position;
+        return (int) (Math.min(limit, chunkEnds.isEmpty() ? end : chunkEnds.element()) - start);
+    }
+
+    boolean hasChunkEnd() {
+        return !chunkEnds.isEmpty();
     }
 
     boolean hasReference() {
@@ -271,7 +281,14 @@ final class EntryBuffer {
         if (bytes > sendableBytes()) {
             throw new AssertionError("a CHUNK would overtake a REUSE, or the end: " + this);
         }
-        start += bytes;
+        advanceTo(start + bytes);
+    }
+
+    private void advanceTo(long position) {
+        start = position;
+        while (hasChunkEnd() && chunkEnds.element() <= start) {
+            chunkEnds.remove();
+        }
     }
 
     /** Removes the next reference, and the bytes that it stands for. All bytes before it must be sent. */
@@ -281,7 +298,7 @@ final class EntryBuffer {
         }
         Reference reference = references.remove();
         out.lane(lane).skip(reference.bytes);
-        start = reference.end();
+        advanceTo(reference.end());
         return reference;
     }
 

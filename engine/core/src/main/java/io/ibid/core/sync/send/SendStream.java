@@ -463,7 +463,7 @@ final class SendStream {
      * is sent.
      */
     boolean isFull() {
-        return buffer.hasReference() || buffer.sendableBytes() >= chunkBytes;
+        return buffer.hasReference() || buffer.hasChunkEnd() || buffer.sendableBytes() >= chunkBytes;
     }
 
     /**

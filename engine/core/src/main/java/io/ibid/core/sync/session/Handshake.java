@@ -117,6 +117,7 @@ final class Handshake {
                 | Message.Hello.LOSSES
                 | Message.Hello.OPENING_ACTORS
                 | Message.Hello.DROPPED_TOKENS
+                | Message.Hello.DIFFERENCES
                 | (offersSets ? Message.Hello.FOLLOWS_SETS : 0)
                 | (link.exchangesCredential() ? Message.Hello.EXCHANGES : 0)
                 | (host.access().supportsSignedVersions(leadsUpstream()) ? Message.Hello.SIGNED_VERSIONS : 0)

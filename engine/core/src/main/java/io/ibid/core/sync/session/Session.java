@@ -29,6 +29,7 @@ import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.receive.Receiver;
 import io.ibid.core.sync.send.Sender;
 import io.ibid.core.sync.send.SetsPublisher;
+import io.ibid.core.sync.wire.BaseRetention;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.FrameWriter;
@@ -120,6 +121,7 @@ public final class Session implements Link.Handler, SessionContext {
     private final LinkTerms terms;
     private final FrameWriter out;
     private final FrameReader in;
+    private final BaseRetention bases;
     private final ParseBudget parsed;
     private final Handshake handshake;
     private final Keepalive keepalive;
@@ -160,6 +162,7 @@ public final class Session implements Link.Handler, SessionContext {
         this.in = new FrameReader(parsed);
         this.handshake = new Handshake(host, link);
         this.out = new FrameWriter(handshake.hlc());
+        this.bases = new BaseRetention(owner.basePool(), out, in);
         this.keepalive = new Keepalive(link, nowMs());
         this.pacer = new Pacer(host.env().clock(), link.profile(), this::sendProbe);
         event(() -> {
@@ -182,6 +185,9 @@ public final class Session implements Link.Handler, SessionContext {
         try {
             requireUnexpiredGrant();
             body.run();
+            if (isOpen()) {
+                bases.enforceLimits();
+            }
             flush();
         } catch (ProtocolException e) {
 
@@ -448,6 +454,9 @@ public final class Session implements Link.Handler, SessionContext {
 
     private void open(RemotePeer peer) {
         SessionKey key = handshake.sessionKey();
+        if (peer.readsDifferences()) {
+            bases.enable(nowMs());
+        }
         if (peer.publishesSets()) {
             owner.endSetFollowers();
         }
@@ -796,6 +805,9 @@ public final class Session implements Link.Handler, SessionContext {
         if (isOpen && out.hasDictionaries() && out.size() == 0 && sender().isQuiet()) {
             out.resetDictionaries();
         }
+        if (isOpen) {
+            bases.tick(nowMs());
+        }
         switch (verdict) {
             case Keepalive.HandshakeTimeout(String cause) -> {
                 failing(new ConnectionFailure(kindOfHandshakeTimeout(), cause));
@@ -918,6 +930,7 @@ public final class Session implements Link.Handler, SessionContext {
         if (wasOpened()) {
             sender().close();
             receiver().close();
+            bases.close();
         }
         if (gate != null) {
             gate.close();

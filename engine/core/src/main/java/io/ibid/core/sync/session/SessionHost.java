@@ -7,6 +7,7 @@ import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.receive.ReceiverRegistry;
+import io.ibid.core.sync.wire.BasePool;
 import io.ibid.core.sync.wire.FaultCode;
 import java.util.List;
 
@@ -23,6 +24,8 @@ public interface SessionHost {
     Membership.Lookup memberships();
 
     SetWatcher setWatcher();
+
+    BasePool basePool();
 
     /** See {@link SessionContext#isCrowded}. */
     boolean isCrowded();

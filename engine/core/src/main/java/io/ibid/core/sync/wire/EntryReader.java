@@ -10,10 +10,12 @@ import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.CborReader;
@@ -33,12 +35,16 @@ import org.jspecify.annotations.Nullable;
 /** Decodes what {@link EntryWriter} writes. It returns only valid deltas, so that merging them cannot fail. */
 final class EntryReader {
     /** The memory of an entry, a cell or an epoch, without its values and its path. */
-    private static final int ITEM_BYTES = 96;
+    static final int ITEM_BYTES = 96;
 
     /** No byte of an entry is charged more memory than this. A slot of two bytes can name a long path. */
     private static final int MEMORY_PER_BYTE = 256;
 
+    /** No byte of a base is charged more memory than this. An actor can be in three vectors of the entry. */
+    private static final int MEMORY_PER_BASE_BYTE = 3;
+
     private final ParseBudget budget;
+    private final LaneBases bases;
     private DictionaryReader dictionaries;
     private Dot previousDot = Dot.ZERO;
 
@@ -47,7 +53,14 @@ final class EntryReader {
 
     private int chunkBytes;
 
-    EntryReader(DictionaryReader dictionaries) {
+    /** The size of the bases that the entries of the present CHUNK have named so far. */
+    private long chunkBaseBytes;
+
+    /** Null unless the present entry is a difference. */
+    private @Nullable DifferenceReader difference;
+
+    EntryReader(DictionaryReader dictionaries, LaneBases bases) {
+        this.bases = bases;
         this.dictionaries = dictionaries;
         this.budget = dictionaries.budget();
     }
@@ -61,10 +74,12 @@ final class EntryReader {
         for (ByteReader body : bodies) {
             chunkBytes += body.remaining();
         }
-        if (chunkBytes <= budget.limitBytes() / MEMORY_PER_BYTE) {
+        long baseBytesMax = Math.max(bases.bytes(), SyncThreshold.CHUNK_BASES_BYTES.value());
+        if ((long) MEMORY_PER_BYTE * chunkBytes + MEMORY_PER_BASE_BYTE * baseBytesMax <= budget.limitBytes()) {
             return readAll(bodies, -1);
         }
         DictionaryReader before = new DictionaryReader(dictionaries);
+        List<EntryBase> basesBefore = bases.snapshot();
         long usedBefore = budget.usedBytes();
         try {
             return readAll(bodies.stream().map(EntryReader::duplicate).toList(), -1);
@@ -74,6 +89,8 @@ final class EntryReader {
             }
             budget.refund(budget.usedBytes() - usedBefore);
             dictionaries = before;
+            bases.restore(basesBefore);
+            difference = null;
             plainSlots = null;
             ByteReader largest = Collections.max(bodies, Comparator.comparingInt(ByteReader::remaining));
             chunkBytes -= largest.remaining();
@@ -88,6 +105,7 @@ final class EntryReader {
     /** @param skipped the index of the entry to skip; -1 for none */
     private List<Message.Entry> readAll(List<ByteReader> bodies, int skipped) {
         List<Message.Entry> entries = new ArrayList<>(bodies.size());
+        chunkBaseBytes = 0;
         for (ByteReader body : bodies) {
             boolean skips = entries.size() == skipped;
             entries.add(body.peek() == EntryWriter.SIGNED ? readSigned(body, skips) : read(body, skips));
@@ -107,12 +125,59 @@ final class EntryReader {
     }
 
     private Message.Entry read(ByteReader in, boolean skips) {
-        int head = in.u8();
+        boolean isDifference = in.peek() == EntryWriter.DIFFERENCE;
+        int head = in.skip(isDifference ? 1 : 0).u8();
         int kind = head & EntryWriter.KIND_MASK;
-        if (head > 0x7f || kind > EntryWriter.KIND_DIGEST) {
+        if (head >= (isDifference ? EntryWriter.IS_FRESH : EntryWriter.SIGNED) || kind > EntryWriter.KIND_DIGEST) {
             throw new ProtocolException("CHUNK with an entry of the unknown kind " + head);
         }
-        boolean isComplete = kind == EntryWriter.KIND_COMPLETE;
+        if (kind == EntryWriter.KIND_DIGEST && (head & ~EntryWriter.IS_FRESH) != kind) {
+            throw new ProtocolException("CHUNK with a digest that has content");
+        }
+        return isDifference ? readDifference(in, head, skips) : readInFull(in, head, skips);
+    }
+
+    private Message.Entry readDifference(ByteReader in, int head, boolean skips) {
+        EntryBase base = base(in);
+        DifferenceReader reader = new DifferenceReader(in, dictionaries, base, skips);
+        VersionVector vv = reader.vv();
+        previousDot = reader.greatestNamed();
+        if (head == EntryWriter.KIND_DIGEST) {
+            in.expectEnd();
+            bases.put(base.after(vv));
+            return new Message.Entry(base.key(), Delta.digest(vv).requireValid()).withBaseBytes(base.bytes());
+        }
+        VersionVector reap = (head & EntryWriter.HAS_REAP) == 0 ? base.reap() : reader.reap(in);
+        budget.charge(EntryBase.bytesOf(reap));
+        SortedMap<Path, Dot> epochs = (head & EntryWriter.HAS_EPOCHS) == 0 ? base.epochs() : epochs(in);
+        if ((head & EntryWriter.HAS_EPOCHS) == 0) {
+            epochs.keySet().forEach(path -> budget.charge(ITEM_BYTES + path.chars()));
+        }
+        Preamble preamble = new Preamble(head, base.key(), vv, reap, base.vv());
+        difference = reader;
+        Message.Entry entry = skips ? skipContent(in, preamble) : readContent(in, preamble, epochs);
+        difference = null;
+        bases.put(reader.nextBase(reap, epochs));
+        return entry.withBaseBytes(base.bytes());
+    }
+
+    private EntryBase base(ByteReader in) {
+        long age = in.varint();
+        if (age == 0) {
+            return EntryBase.empty(dictionaries.document(in).key());
+        }
+        EntryBase base = bases.ofAge(age);
+        if (chunkBaseBytes > 0 && SyncThreshold.CHUNK_BASES_BYTES.isExceededBy(chunkBaseBytes + base.bytes())) {
+            throw new ProtocolException(
+                    FaultCode.LIMIT,
+                    "CHUNK whose entries name bases of more than " + SyncThreshold.CHUNK_BASES_BYTES.value()
+                            + " bytes");
+        }
+        chunkBaseBytes += base.bytes();
+        return base;
+    }
+
+    private Message.Entry readInFull(ByteReader in, int head, boolean skips) {
         Dictionary.Document document = dictionaries.document(in);
         boolean isFresh = (head & EntryWriter.IS_FRESH) != 0;
         VersionVector knownVv = isFresh ? VersionVector.EMPTY : document.vv();
@@ -122,21 +187,29 @@ final class EntryReader {
         // The entry is charged for the vectors that the dictionary supplies, however short it is on the wire.
         budget.charge(ITEM_BYTES + (long) DictionaryReader.ACTOR_BYTES * (knownVv.size() + knownReap.size()));
         previousDot = changed.greatest();
-        if (kind == EntryWriter.KIND_DIGEST) {
-            if ((head & ~EntryWriter.IS_FRESH) != kind) {
-                throw new ProtocolException("CHUNK with a digest that has content");
-            }
+        if ((head & EntryWriter.KIND_MASK) == EntryWriter.KIND_DIGEST) {
             in.expectEnd();
             document.remember(vv, knownReap);
             return new Message.Entry(document.key(), Delta.digest(vv).requireValid());
         }
         VersionVector reap = (head & EntryWriter.HAS_REAP) == 0 ? knownReap : knownReap.join(dictionaries.vector(in));
+        document.remember(vv, reap);
+        Preamble preamble = new Preamble(head, document.key(), vv, reap, knownVv);
         if (skips) {
-            skipContent(in, head, knownVv);
-            document.remember(vv, reap);
-            return Message.Entry.skipped(document.key(), vv);
+            skipEpochs(in, head);
+            return skipContent(in, preamble);
         }
-        SortedMap<Path, Dot> epochs = (head & EntryWriter.HAS_EPOCHS) == 0 ? Collections.emptySortedMap() : epochs(in);
+        return readContent(in, preamble, (head & EntryWriter.HAS_EPOCHS) == 0 ? Delta.NO_EPOCHS : epochs(in));
+    }
+
+    /** The fields of an entry before its epochs, and the vector that the document was last sent with. */
+    private record Preamble(int head, DocumentKey key, VersionVector vv, VersionVector reap, VersionVector knownVv) {}
+
+    private Message.Entry readContent(ByteReader in, Preamble preamble, SortedMap<Path, Dot> epochs) {
+        int head = preamble.head;
+        VersionVector vv = preamble.vv;
+        VersionVector reap = preamble.reap;
+        boolean isComplete = (head & EntryWriter.KIND_MASK) == EntryWriter.KIND_COMPLETE;
         int size = in.count(1);
         boolean isWhole =
                 (head & (EntryWriter.HAS_FLOOR | EntryWriter.HAS_HINT)) == 0 && (isComplete || reap.isEmpty());
@@ -149,8 +222,7 @@ final class EntryReader {
             in.expectEnd();
             PlainDocument plain = leaves.toDocument(rest.requireValid(), in.buffer(), entryBytes);
             if (plain != null) {
-                document.remember(vv, reap);
-                return new Message.Entry(document.key(), plain);
+                return new Message.Entry(preamble.key, plain);
             }
             slots = leaves.toSlots(rest.slots(), in.buffer());
         } else {
@@ -158,7 +230,7 @@ final class EntryReader {
         }
         VersionVector floor = isComplete ? VersionVector.EMPTY : reap;
         if ((head & EntryWriter.HAS_FLOOR) != 0) {
-            floor = floor.join(floor(in, knownVv));
+            floor = floor.join(floor(in, preamble));
         }
         Hint hint = (head & EntryWriter.HAS_HINT) == 0 ? null : hint(in);
         in.expectEnd();
@@ -166,8 +238,7 @@ final class EntryReader {
         if (!Ablation.BADDOT.isOn()) {
             delta.requireValid();
         }
-        document.remember(vv, reap);
-        return new Message.Entry(document.key(), delta);
+        return new Message.Entry(preamble.key, delta);
     }
 
     private SortedMap<Path, Dot> epochs(ByteReader in) {
@@ -205,7 +276,7 @@ final class EntryReader {
             if (isLeaf(tag) && path.depth > 0) {
                 Dot dot = dot(in, tag);
                 if (rank == FieldType.ATTACHMENT.rank() && !values.isAtStruct()) {
-                    throw invalidToken();
+                    throw CellContent.invalidToken();
                 }
                 int start = in.position();
                 int depth = values.validate();
@@ -235,10 +306,6 @@ final class EntryReader {
         return rank == FieldType.REGISTER.rank() || rank == FieldType.ATTACHMENT.rank();
     }
 
-    private static ProtocolException invalidToken() {
-        return new ProtocolException("CHUNK with an attachment token that is not an object");
-    }
-
     /** Returns the dot of a slot with one cell. */
     private Dot dot(ByteReader in, int tag) {
         if ((tag & EntryWriter.SAME_DOT) == 0) {
@@ -259,6 +326,10 @@ final class EntryReader {
     }
 
     private Slot slot(ByteReader in, SlotKey key, int tag) {
+        Slot rebuilt = difference == null ? null : difference.slot(in, key, tag);
+        if (rebuilt != null) {
+            return rebuilt;
+        }
         return (tag & EntryWriter.ONE_CELL) != 0 ? one(in, key.type(), tag) : several(in, key.type());
     }
 
@@ -285,32 +356,13 @@ final class EntryReader {
     }
 
     private Cell content(ByteReader in, @Nullable FieldType type, Dot own) {
-        if (type == null) {
-            return Cell.EXISTS;
-        }
-        return switch (type) {
-            case REGISTER -> new Cell.Register(Cbor.read(in, budget));
-            case ATTACHMENT -> {
-                if (Cbor.read(in, budget) instanceof Value.Struct token) {
-                    yield new Cell.Attachment(token);
-                }
-                throw invalidToken();
-            }
-            case PN_COUNTER -> new Cell.PnCounter(Cbor.read(in, budget));
-            case COUNTER -> {
-                Dot epoch = switch (in.u8()) {
-                    case EntryWriter.EPOCH_ZERO -> Dot.ZERO;
-                    case EntryWriter.EPOCH_OWN -> own;
-                    case EntryWriter.EPOCH_OTHER -> dictionaries.dot(in);
-                    default -> throw new ProtocolException("CHUNK with a counter of an unknown epoch");
-                };
-                yield new Cell.Counter(epoch, in.zigzag(), in.zigzag());
-            }
-            case MAP -> Cell.MAP_MARKER;
-        };
+        return CellContent.read(in, dictionaries, budget, type, own, Dot.ZERO);
     }
 
-    private VersionVector floor(ByteReader in, VersionVector knownVv) {
+    private VersionVector floor(ByteReader in, Preamble preamble) {
+        if (difference != null) {
+            return difference.floor(in, preamble.reap);
+        }
         int size = in.count(1);
         budget.charge((long) DictionaryReader.ACTOR_BYTES * size);
         Actor[] actors = new Actor[size];
@@ -318,7 +370,7 @@ final class EntryReader {
         for (int i = 0; i < size; i++) {
             long code = in.varint();
             actors[i] = dictionaries.actor(in, code >>> 1);
-            hlcs[i] = (code & 1) == 0 ? dictionaries.floor(in) : knownVv.get(actors[i]);
+            hlcs[i] = (code & 1) == 0 ? dictionaries.floor(in) : preamble.knownVv.get(actors[i]);
         }
         return VersionVector.ofSorted(actors, hlcs);
     }
@@ -330,33 +382,41 @@ final class EntryReader {
         throw new ProtocolException("CHUNK with a routing hint that is not an object");
     }
 
-    /** Reads the rest of an entry only as far as the dictionaries need it, and keeps nothing. */
-    private void skipContent(ByteReader in, int head, VersionVector knownVv) {
+    private void skipEpochs(ByteReader in, int head) {
         long used = budget.usedBytes();
         for (int left = (head & EntryWriter.HAS_EPOCHS) == 0 ? 0 : in.count(3); left > 0; left--) {
             dictionaries.path(in);
             dictionaries.dot(in);
             budget.refund(budget.usedBytes() - used);
         }
+    }
+
+    /** Reads the rest of an entry only as far as the dictionaries and the next base need it. */
+    private Message.Entry skipContent(ByteReader in, Preamble preamble) {
+        int head = preamble.head;
+        long used = budget.usedBytes();
         for (int left = in.count(1); left > 0; left--) {
             skipSlot(in);
             budget.refund(budget.usedBytes() - used);
         }
         if ((head & EntryWriter.HAS_FLOOR) != 0) {
-            floor(in, knownVv);
+            floor(in, preamble);
         }
         if ((head & EntryWriter.HAS_HINT) != 0) {
             new CborReader(in, budget).discard();
         }
         in.expectEnd();
+        return Message.Entry.skipped(preamble.key, preamble.vv);
     }
 
     private void skipSlot(ByteReader in) {
         int tag = in.u8();
         int rank = tag & EntryWriter.RANK_MASK;
-        FieldType type = rank == 0
-                ? null
-                : CellCodec.key(dictionaries.path(in).path, rank).type();
+        SlotKey key = rank == 0 ? SlotKey.EXIST : CellCodec.key(dictionaries.path(in).path, rank);
+        if (difference != null && difference.slot(in, key, tag) != null) {
+            return;
+        }
+        FieldType type = key.type();
         boolean hasOneCell = (tag & EntryWriter.ONE_CELL) != 0;
         for (int left = hasOneCell ? 1 : in.count(3); left > 0; left--) {
             Dot dot = hasOneCell ? dot(in, tag) : dictionaries.dot(in);

@@ -34,18 +34,20 @@ final class EntryWriter {
     /** Stands in place of a head. A signature follows, and then the entry. */
     static final int SIGNED = 0x80;
 
+    /** Stands before the head of an entry that names its differences from an {@link EntryBase}. */
+    static final int DIFFERENCE = 3;
+
     static final int RANK_MASK = 0x07;
     static final int ONE_CELL = 0x08;
     static final int SAME_DOT = 0x10;
     static final int ONE_TOMB = 0x20;
+    static final int KEPT_SLOT = 0x40;
     static final int CELL_TOMB = 6;
-
-    static final int EPOCH_ZERO = 0;
-    static final int EPOCH_OWN = 1;
-    static final int EPOCH_OTHER = 2;
 
     private final DictionaryWriter dictionaries;
     private Dot previousDot = Dot.ZERO;
+    /** Null unless the present entry is a difference. */
+    private @Nullable DifferenceWriter difference;
 
     EntryWriter(DictionaryWriter dictionaries) {
         this.dictionaries = dictionaries;
@@ -55,13 +57,8 @@ final class EntryWriter {
         write(out, key, delta, null);
     }
 
-    /** Writes the same bytes as for the delta of the whole document. */
-    void write(ByteWriter out, DocumentKey key, PlainFields plain) {
-        write(out, key, plain.rest(), plain);
-    }
-
     /** @param plain has the leaves that the delta lacks; null if it lacks none */
-    private void write(ByteWriter out, DocumentKey key, Delta delta, @Nullable PlainFields plain) {
+    void write(ByteWriter out, DocumentKey key, Delta delta, @Nullable PlainFields plain) {
         int headAt = out.size();
         Dictionary.Document document = dictionaries.document(out.u8(0), key);
         boolean isFresh =
@@ -82,6 +79,46 @@ final class EntryWriter {
         if ((head & HAS_REAP) != 0) {
             dictionaries.vector(out, beyond(delta.reap(), knownReap));
         }
+        epochsAndSlots(out, head, delta, plain);
+        if ((head & HAS_FLOOR) != 0) {
+            floor(out, floor, knownVv);
+        }
+        if (delta.hint() != null) {
+            Cbor.write(out, delta.hint().fields());
+        }
+        document.remember(delta.vv(), delta.reap());
+    }
+
+    /** Writes the delta, which may be a digest, against the base of the writer that was made for it. */
+    void writeDifference(ByteWriter out, DifferenceWriter writer, Delta delta, @Nullable PlainFields plain) {
+        if (delta.isDigest()) {
+            previousDot = writer.begin(out, KIND_DIGEST);
+            return;
+        }
+        int head = delta.complete() ? KIND_COMPLETE : KIND_DELTA;
+        head |= delta.reap().equals(writer.base().reap()) ? 0 : HAS_REAP;
+        head |= delta.epochs().equals(writer.base().epochs()) ? 0 : HAS_EPOCHS;
+        head |= writer.hasFloor() ? HAS_FLOOR : 0;
+        head |= delta.hint() == null ? 0 : HAS_HINT;
+        if (plain != null && writer.hasFloor()) {
+            throw new AssertionError("the whole document " + writer.base().key() + " has a floor");
+        }
+        previousDot = writer.begin(out, head);
+        if ((head & HAS_REAP) != 0) {
+            writer.reap(out);
+        }
+        difference = writer;
+        epochsAndSlots(out, head, delta, plain);
+        difference = null;
+        if ((head & HAS_FLOOR) != 0) {
+            writer.floor(out);
+        }
+        if (delta.hint() != null) {
+            Cbor.write(out, delta.hint().fields());
+        }
+    }
+
+    private void epochsAndSlots(ByteWriter out, int head, Delta delta, @Nullable PlainFields plain) {
         if ((head & HAS_EPOCHS) != 0) {
             out.varint(delta.epochs().size());
             delta.epochs().forEach((path, epoch) -> {
@@ -94,13 +131,6 @@ final class EntryWriter {
         } else {
             slots(out, plain);
         }
-        if ((head & HAS_FLOOR) != 0) {
-            floor(out, floor, knownVv);
-        }
-        if (delta.hint() != null) {
-            Cbor.write(out, delta.hint().fields());
-        }
-        document.remember(delta.vv(), delta.reap());
     }
 
     /** Writes only which events the document has, see {@link Delta#digest}. */
@@ -169,7 +199,10 @@ final class EntryWriter {
         if (slot.size() == 1) {
             int removal = slot.cell(0) instanceof Cell.Tomb ? ONE_TOMB : 0;
             slotOfOneCell(out, key.rank() | removal, key.path(), slot.dot(0));
-            content(out, slot.cell(0), slot.dot(0));
+            CellContent.write(out, dictionaries, slot.cell(0), slot.dot(0), Dot.ZERO);
+        } else if (difference != null && difference.isKept(key)) {
+            slotHead(out, key.rank() | KEPT_SLOT, key.path());
+            difference.cells(out, key, slot);
         } else {
             slotOfSeveralCells(out, key, slot);
         }
@@ -192,7 +225,7 @@ final class EntryWriter {
             Cell cell = slot.cell(i);
             dictionaries.dot(out, slot.dot(i));
             out.u8(cell instanceof Cell.Tomb ? CELL_TOMB : cell.rank());
-            content(out, cell, slot.dot(i));
+            CellContent.write(out, dictionaries, cell, slot.dot(i), Dot.ZERO);
             previousDot = slot.dot(i);
         }
     }
@@ -201,28 +234,6 @@ final class EntryWriter {
         out.u8(tag);
         if ((tag & RANK_MASK) != 0) {
             dictionaries.path(out, path);
-        }
-    }
-
-    private void content(ByteWriter out, Cell cell, Dot own) {
-        switch (cell) {
-            case Cell.Register register -> Cbor.write(out, register.value());
-            case Cell.Attachment attachment -> Cbor.write(out, attachment.token());
-            case Cell.PnCounter counter -> Cbor.write(out, counter.increment());
-            case Cell.Counter counter -> {
-                if (counter.epoch().equals(Dot.ZERO)) {
-                    out.u8(EPOCH_ZERO);
-                } else if (counter.epoch().equals(own)) {
-                    out.u8(EPOCH_OWN);
-                } else {
-                    out.u8(EPOCH_OTHER);
-                    dictionaries.dot(out, counter.epoch());
-                }
-                out.zigzag(counter.base()).zigzag(counter.increment());
-            }
-            case Cell.MapMarker marker -> {}
-            case Cell.Exists exists -> {}
-            case Cell.Tomb tomb -> {}
         }
     }
 

@@ -31,6 +31,10 @@ public final class FrameReader {
     private int keepaliveFactor = 1;
     private boolean isInBackground;
     private ByLane<LaneReader> lanes = new ByLane<>();
+    /** The bases outlast the dictionaries. */
+    private final ByLane<LaneBases> bases = new ByLane<>();
+
+    private long basesLimit = BaseRetention.UNLIMITED;
 
     // These fields are sent as differences from their previous values, or only when they change.
     private long previousCommit;
@@ -87,6 +91,7 @@ public final class FrameReader {
         }
         lanes = new ByLane<>();
         dictionaries = null;
+        bases.from(0).forEach(LaneBases::onDictionariesReset);
     }
 
     /** Returns what follows HELLO in a first frame, for connection request handlers; empty if nothing does. */
@@ -153,6 +158,10 @@ public final class FrameReader {
                 keepaliveFactor = isInBackground ? keepaliveFactor : Math.max(keepaliveFactor, factor);
             } else if (number == MessageType.BACKGROUND && length == 1) {
                 isInBackground = in.u8() != 0;
+            } else if (number == MessageType.BASES_LIMIT) {
+                basesLimit = requireUnsigned(in.slice(length).varint());
+            } else if (number == MessageType.KEPT_BASES) {
+                bases(0).keepNewest(in.slice(length).varint(Integer.MAX_VALUE));
             } else {
                 in.skip(length);
             }
@@ -172,6 +181,25 @@ public final class FrameReader {
     /** Returns whether the remote peer has last reported the background profile. */
     public boolean isInBackground() {
         return isInBackground;
+    }
+
+    /** Returns the bytes of bases that the remote peer wants to keep at most for one of our lanes. */
+    long basesLimit() {
+        return basesLimit;
+    }
+
+    /** Returns the size of the bases that this reader keeps. */
+    long basesBytes() {
+        long bytes = 0;
+        for (int lane = 0; lane < Limits.LANES; lane++) {
+            LaneBases kept = bases.find(lane);
+            bytes += kept == null ? 0 : kept.bytes();
+        }
+        return bytes;
+    }
+
+    private LaneBases bases(int lane) {
+        return bases.get(lane, number -> new LaneBases(null));
     }
 
     private Message read(MessageType type) {
@@ -354,7 +382,7 @@ public final class FrameReader {
     }
 
     private LaneReader lane(int lane) {
-        return lanes.get(lane, number -> new LaneReader(newDictionaries()));
+        return lanes.get(lane, number -> new LaneReader(newDictionaries(), bases(number)));
     }
 
     private Message reuse() {
@@ -362,6 +390,7 @@ public final class FrameReader {
         requireUnsigned(reuse.readAt());
         if (reuse.isPiece()) {
             lane(reuse.lane()).expectPiece();
+            bases(reuse.lane()).onPieceReused();
         }
         return reuse;
     }
@@ -429,6 +458,9 @@ public final class FrameReader {
         }
         SortedMap<String, Long> tags = tags((flags & MessageType.HAS_TAGS) != 0);
         int backfill = flags & MessageType.LANE_MASK;
+        if (backfill > 0) {
+            bases(backfill).moveTo(bases(0));
+        }
         return new Message.Cut(
                 commit,
                 chain,

@@ -30,6 +30,8 @@ public final class FrameWriter {
 
     private final long hlc;
     private ByLane<LaneWriter> lanes = new ByLane<>();
+    /** Null unless the remote peer reads differences. The bases outlast the dictionaries. */
+    private @Nullable SentBases bases;
 
     /** Whether the next frame must announce that the dictionaries were reset. */
     private boolean isFresh;
@@ -45,9 +47,17 @@ public final class FrameWriter {
         this.hlc = hlc;
     }
 
+    SentBases enableDifferences(BasePool pool) {
+        if (!lanes.isEmpty()) {
+            throw new AssertionError("differences are enabled after the first entry");
+        }
+        bases = new SentBases(pool);
+        return bases;
+    }
+
     /** Returns the lane's stream of entries. */
     public LaneWriter lane(int lane) {
-        return lanes.get(lane, number -> new LaneWriter(new DictionaryWriter(hlc)));
+        return lanes.get(lane, number -> new LaneWriter(number, new DictionaryWriter(hlc), bases));
     }
 
     /** Bytes of the lane's stream that no CHUNK has taken yet. */
@@ -91,6 +101,9 @@ public final class FrameWriter {
         dictionaries = null;
         lanes = new ByLane<>();
         isFresh = true;
+        if (bases != null) {
+            bases.onDictionariesReset();
+        }
     }
 
     /** Returns the current frame and starts the next. */
@@ -141,7 +154,7 @@ public final class FrameWriter {
             case Message.Refused m -> out.blob(SetAsideCodec.write(m));
             case Message.SetAside m -> out.blob(SetAsideCodec.write(m));
             case Message.Staged m -> out.blob(ReuseCodec.write(m));
-            case Message.Reuse m -> out.blob(ReuseCodec.write(m));
+            case Message.Reuse m -> reuse(m);
             case Message.Sets m -> out.blob(SetsCodec.write(m.step()));
             case Message.Renew m -> out.blob(m.credential());
             case Message.Ping m -> out.u8(m.isReply() ? 1 : 0).fixed64(m.payload());
@@ -176,6 +189,31 @@ public final class FrameWriter {
     public void addBackground(boolean isInBackground) {
         beginFrame();
         out.u8(MessageType.BACKGROUND).blob(new byte[] {(byte) (isInBackground ? 1 : 0)});
+    }
+
+    /** See {@link FrameReader#basesLimit}. */
+    void addBasesLimit(long bytes) {
+        addNumber(MessageType.BASES_LIMIT, bytes);
+    }
+
+    /** Drops the live lane's other bases, at both ends. Allowed only when that lane has no bytes pending. */
+    void keepNewestBases(int count) {
+        if (bases != null && count < bases.lane(0).size()) {
+            assertNothingPending(0);
+            bases.lane(0).keepNewest(count);
+            addNumber(MessageType.KEPT_BASES, count);
+        }
+    }
+
+    private void assertNothingPending(int lane) {
+        if (pending(lane) > 0) {
+            throw new AssertionError("a change of the bases would overtake entries of lane " + lane);
+        }
+    }
+
+    private void addNumber(int type, long number) {
+        beginFrame();
+        out.u8(type).varint(ByteWriter.varintLength(number)).varint(number);
     }
 
     private void beginFrame() {
@@ -301,7 +339,21 @@ public final class FrameWriter {
         }
     }
 
+    private void reuse(Message.Reuse m) {
+        out.blob(ReuseCodec.write(m));
+        if (bases != null && m.isPiece()) {
+            bases.lane(m.lane()).onPieceReused();
+        }
+    }
+
     private void cut(Message.Cut m) {
+        if (bases != null
+                && m.backfillLane() > 0
+                && bases.lane(m.backfillLane()).size() > 0) {
+            assertNothingPending(0);
+            assertNothingPending(m.backfillLane());
+            bases.lane(m.backfillLane()).moveTo(bases.lane(0));
+        }
         out.u8(m.backfillLane()
                 | (m.tags().isEmpty() ? 0 : MessageType.HAS_TAGS)
                 | (m.revision() == previousRevision ? 0 : MessageType.CUT_REVISION)

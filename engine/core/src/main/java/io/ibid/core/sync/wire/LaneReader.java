@@ -18,8 +18,8 @@ final class LaneReader {
     /** The pieces that REUSE has named and that were not supplied. */
     private int missingPieces;
 
-    LaneReader(DictionaryReader dictionaries) {
-        this.entries = new EntryReader(dictionaries);
+    LaneReader(DictionaryReader dictionaries, LaneBases bases) {
+        this.entries = new EntryReader(dictionaries, bases);
     }
 
     /** Returns whether only a part of the last entry has arrived. */

@@ -7,9 +7,15 @@ import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Buffers the stream of one lane. Entries go in whole, and CHUNKs take the bytes out at any boundary. */
 public final class LaneWriter {
+    private final int lane;
+    private final DictionaryWriter dictionaries;
+    /** Null unless the remote peer reads differences. */
+    private final @Nullable SentBases bases;
+
     private final EntryWriter entries;
     private final ByteWriter entry = new ByteWriter();
     private final ByteWriter entryLength = new ByteWriter(16);
@@ -17,7 +23,15 @@ public final class LaneWriter {
     private int start;
     private int end;
 
-    LaneWriter(DictionaryWriter dictionaries) {
+    /** The size of the bases that the entries name which may share a CHUNK with the last one. */
+    private long chunkBaseBytes;
+
+    private boolean lastStartsChunk;
+
+    LaneWriter(int lane, DictionaryWriter dictionaries, @Nullable SentBases bases) {
+        this.lane = lane;
+        this.dictionaries = dictionaries;
+        this.bases = bases;
         this.entries = new EntryWriter(dictionaries);
     }
 
@@ -37,13 +51,17 @@ public final class LaneWriter {
      *     session, but does not blame the remote peer
      */
     public int append(DocumentKey key, Delta delta) {
-        entries.write(entry, key, delta);
+        if (!tryWriteDifference(key, delta, null)) {
+            entries.write(entry, key, delta);
+        }
         return appendEntry(key);
     }
 
     /** Like {@link #append(DocumentKey, Delta)} for the delta of the whole document. */
     public int append(DocumentKey key, PlainFields document) {
-        entries.write(entry, key, document);
+        if (!tryWriteDifference(key, document.rest(), document)) {
+            entries.write(entry, key, document.rest(), document);
+        }
         return appendEntry(key);
     }
 
@@ -53,8 +71,29 @@ public final class LaneWriter {
      * @return the bytes appended
      */
     public int appendDigest(DocumentKey key, VersionVector vv) {
-        entries.writeDigest(entry, key, vv);
+        if (!tryWriteDifference(key, Delta.digest(vv), null)) {
+            entries.writeDigest(entry, key, vv);
+        }
         return appendEntry(key);
+    }
+
+    private boolean tryWriteDifference(DocumentKey key, Delta delta, @Nullable PlainFields plain) {
+        DifferenceWriter difference = bases == null ? null : bases.advance(lane, key, delta, dictionaries);
+        long baseBytes = difference == null ? 0 : difference.base().bytes();
+        lastStartsChunk = pending() > 0 && SyncThreshold.CHUNK_BASES_BYTES.isExceededBy(chunkBaseBytes + baseBytes);
+        chunkBaseBytes = lastStartsChunk || pending() == 0 ? baseBytes : chunkBaseBytes + baseBytes;
+        if (difference != null) {
+            entries.writeDifference(entry, difference, delta, plain);
+        }
+        return difference != null;
+    }
+
+    /**
+     * Returns whether a CHUNK must end before the entry that was appended last. A short entry expands to the size of its
+     * base, and the reader holds all entries of a CHUNK in memory.
+     */
+    public boolean lastStartsChunk() {
+        return lastStartsChunk;
     }
 
     private int appendEntry(DocumentKey key) {

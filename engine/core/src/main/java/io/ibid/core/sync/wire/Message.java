@@ -105,6 +105,8 @@ public sealed interface Message {
         public static final long FOLLOWS_SETS = 4_194_304;
         /** {@link Resume#droppedCommit} is sent and understood. */
         public static final long DROPPED_TOKENS = 8_388_608;
+        /** An entry may name only its differences from what the lane has carried of its document. */
+        public static final long DIFFERENCES = 16_777_216;
         /** {@link ReconStep.Abridged} is understood, and WANT marks the copies that lack a signature. */
         public static final long ABRIDGED_COMPARISONS = 67_108_864;
 
@@ -383,13 +385,14 @@ public sealed interface Message {
         private final @Nullable PlainDocument plain;
         private final @Nullable VersionSignature signature;
         private final boolean isSkipped;
+        private final long baseBytes;
 
         public Entry(DocumentKey key, Delta delta) {
-            this(key, delta, null, null, false);
+            this(key, delta, null, null, false, 0);
         }
 
         Entry(DocumentKey key, PlainDocument plain) {
-            this(key, null, plain, null, false);
+            this(key, null, plain, null, false, 0);
         }
 
         private Entry(
@@ -397,16 +400,18 @@ public sealed interface Message {
                 @Nullable Delta delta,
                 @Nullable PlainDocument plain,
                 @Nullable VersionSignature signature,
-                boolean isSkipped) {
+                boolean isSkipped,
+                long baseBytes) {
             this.key = key;
             this.delta = delta;
             this.plain = plain;
             this.signature = signature;
             this.isSkipped = isSkipped;
+            this.baseBytes = baseBytes;
         }
 
         static Entry skipped(DocumentKey key, VersionVector vv) {
-            return new Entry(key, Delta.digest(vv).requireValid(), null, null, true);
+            return new Entry(key, Delta.digest(vv).requireValid(), null, null, true, 0);
         }
 
         /**
@@ -427,7 +432,16 @@ public sealed interface Message {
         }
 
         public Entry withSignature(@Nullable VersionSignature byServer) {
-            return new Entry(key, delta, plain, byServer, isSkipped);
+            return new Entry(key, delta, plain, byServer, isSkipped, baseBytes);
+        }
+
+        /** Returns the size of the base from which the entry was rebuilt, which has taken no credit; 0 for none. */
+        public long baseBytes() {
+            return baseBytes;
+        }
+
+        Entry withBaseBytes(long bytes) {
+            return new Entry(key, delta, plain, signature, isSkipped, bytes);
         }
 
         /** Decodes a plain document at each call. */

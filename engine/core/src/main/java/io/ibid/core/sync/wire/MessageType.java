@@ -33,6 +33,12 @@ enum MessageType {
     /** Peer metadata after HELLO, for the application that approves the connection. Sessions skip it. */
     static final int INTRODUCTION = 0x80;
 
+    /** Receiver: the bytes of {@link EntryBase}s that it wants to keep for one lane at most. */
+    static final int BASES_LIMIT = 141;
+
+    /** Sender: how many of the live lane's newest bases both ends keep. */
+    static final int KEPT_BASES = 142;
+
     /** The {@link LinkTerms}, after HELLO and the introduction. They are read together with HELLO. */
     static final int LINK_TERMS = 0x88;
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Known;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
@@ -34,7 +36,29 @@ class FrameJazzerTest implements FuzzTarget {
             }
             seeds.add(session.toByteArray());
         }
+        for (int seed = 0; seed < 8; seed++) {
+            seeds.add(sessionOfDifferences(seed));
+        }
         return seeds;
+    }
+
+    private static byte[] sessionOfDifferences(int seed) {
+        FrameWriter writer = new FrameWriter(SampleMessages.HLC);
+        writer.add(SampleMessages.hello());
+        ByteWriter session = new ByteWriter().blob(writer.take());
+        writer.enableDifferences(new BasePool(MemoryAccounts.ofHeap(1 << 30).of(MemoryUse.SYNC_BASES)));
+        Histories history = new Histories(seed, 5);
+        for (int i = 0; i < 20; i++) {
+            history.next(); // so that the replicas have siblings
+        }
+        for (int i = 0; i < 6; i++) {
+            int length = writer.lane(0).append(SampleMessages.key("c", "d" + i / 4), history.next());
+            writer.add(new Message.Chunk(0, i, i, Message.NO_TAGS, length, List.of()));
+            writer.keepNewestBases(1);
+            writer.addBasesLimit(i);
+            session.blob(writer.take());
+        }
+        return session.toByteArray();
     }
 
     @Override

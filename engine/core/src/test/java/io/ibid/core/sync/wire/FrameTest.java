@@ -336,9 +336,10 @@ class FrameTest {
             writer.lane(0).append(SampleMessages.key("c", "d" + i % 3), histories.next());
         }
         ByteReader stream = new ByteReader(writer.lane(0).take(Integer.MAX_VALUE));
-        EntryReader whole = new EntryReader(new DictionaryReader(SampleMessages.HLC, ParseBudget.unlimited()));
+        EntryReader whole =
+                new EntryReader(new DictionaryReader(SampleMessages.HLC, ParseBudget.unlimited()), new LaneBases(null));
         ParseBudget budget = ParseBudget.upTo("one message", 1_500);
-        EntryReader limited = new EntryReader(new DictionaryReader(SampleMessages.HLC, budget));
+        EntryReader limited = new EntryReader(new DictionaryReader(SampleMessages.HLC, budget), new LaneBases(null));
         List<Boolean> skipped = new ArrayList<>();
         while (stream.remaining() > 0) {
             byte[] body = stream.blob();

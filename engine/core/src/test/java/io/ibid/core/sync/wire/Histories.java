@@ -41,8 +41,12 @@ final class Histories {
     private long commit;
 
     Histories(long seed) {
+        this(seed, 3);
+    }
+
+    Histories(long seed, int writers) {
         random = new SplittableRandom(seed);
-        for (int i = 0; i < 3; i++) {
+        for (int i = 0; i < writers; i++) {
             replicas.add(new Document());
             actors.add(new Actor(random.nextLong() & Long.MAX_VALUE, random.nextLong()));
         }

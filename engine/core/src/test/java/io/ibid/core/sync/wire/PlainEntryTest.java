@@ -163,9 +163,9 @@ final class PlainEntryTest {
                 .with(SyncThreshold.DICTIONARY_ITEMS, 5)
                 .with(StoreThreshold.REUSED_RECORD_BUFFER_BYTES, 4_000);
         try (Tuning.Scope scope = (hasTinyCaches ? tiny : Tuning.production()).install()) {
-            LaneWriter fromRecords = new LaneWriter(new DictionaryWriter(0));
-            LaneWriter fromDeltas = new LaneWriter(new DictionaryWriter(0));
-            LaneReader reader = new LaneReader(new DictionaryReader(0, ParseBudget.unlimited()));
+            LaneWriter fromRecords = new LaneWriter(0, new DictionaryWriter(0), null);
+            LaneWriter fromDeltas = new LaneWriter(0, new DictionaryWriter(0), null);
+            LaneReader reader = new LaneReader(new DictionaryReader(0, ParseBudget.unlimited()), new LaneBases(null));
             MapFlattener flattener = new MapFlattener();
             for (Document document : documents()) {
                 DocumentKey key = key(random.nextInt(5));
@@ -286,7 +286,7 @@ final class PlainEntryTest {
                     continue;
                 }
                 if (plain != null) {
-                    LaneWriter lane = new LaneWriter(new DictionaryWriter(0));
+                    LaneWriter lane = new LaneWriter(0, new DictionaryWriter(0), null);
                     lane.append(KEY, plain);
                     assertThat(lane.take(Integer.MAX_VALUE))
                             .isEqualTo(bytes(List.of(record.get().document().extract(Known.NOTHING))));
@@ -348,7 +348,7 @@ final class PlainEntryTest {
     }
 
     private static byte[] bytes(List<Delta> deltas) {
-        LaneWriter lane = new LaneWriter(new DictionaryWriter(0));
+        LaneWriter lane = new LaneWriter(0, new DictionaryWriter(0), null);
         for (int i = 0; i < deltas.size(); i++) {
             lane.append(key(i), deltas.get(i));
         }
@@ -356,7 +356,8 @@ final class PlainEntryTest {
     }
 
     private static List<Message.Entry> read(byte[] bytes) {
-        return new LaneReader(new DictionaryReader(0, ParseBudget.unlimited())).feed(new ByteReader(bytes));
+        return new LaneReader(new DictionaryReader(0, ParseBudget.unlimited()), new LaneBases(null))
+                .feed(new ByteReader(bytes));
     }
 
     /** Null for what a frame's reader reports as a violation of the protocol. */
