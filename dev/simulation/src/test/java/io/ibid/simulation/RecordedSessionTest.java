@@ -39,8 +39,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 class RecordedSessionTest extends SessionFixture {
     private static final String RESOURCES = "src/test/resources/io/ibid/simulation/sessions";
 
-    private static final List<String> KEPT =
-            List.of("2026-11", "2026-12", "0.1.0", "refusals", "0.2.0", "renewal", "resuming", "0.3.0", "sets", "differences");
+    private static final List<String> KEPT = List.of(
+            "2026-11", "2026-12", "0.1.0", "refusals", "0.2.0", "renewal", "resuming", "0.3.0", "sets", "differences");
 
     private final List<String> frames = new ArrayList<>();
     private final TreeSet<String> kinds = new TreeSet<>();

@@ -570,6 +570,37 @@ class StoreThresholdTest {
     }
 
     @Test
+    void many_writers_cause_a_warning_and_are_listed_for_a_day() {
+        try (Tuning.Scope scope = install(StoreThreshold.WARNED_DOCUMENT_ACTORS, 3)) {
+            Lab lab = new Lab();
+            SimulatedPeer till = lab.peer(false);
+            List<String> warnings = new ArrayList<>();
+            for (int opening = 1; opening <= 3; opening++) {
+                if (opening > 1) {
+                    till.die(false);
+                }
+                lab.start(till, List.of());
+                assertThat(warnings).isEmpty();
+                lab.write(till, t -> {
+                    Lab.insert(t, "cars", "total", "x", 1);
+                    t.warnings().forEach(warning -> warnings.add(warning.description()));
+                });
+            }
+            assertThat(warnings)
+                    .singleElement()
+                    .asString()
+                    .contains("of cars has 3 or more writers", "each shop and day");
+            Database database = Lab.process(till).database();
+            for (int listed : List.of(1, 0)) {
+                lab.run(13 * 3_600_000L);
+                try (Published snapshot = database.published()) {
+                    assertThat(database.manyWriters().documents(snapshot)).hasSize(listed);
+                }
+            }
+        }
+    }
+
+    @Test
     void copies_in_stubs_and_purge_records_expire() {
         try (Tuning.Scope scope = install(Tuning.production())) {
             new LongLivedDocumentTest().a_kept_copy_expires_and_the_next_write_takes_a_new_actor();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.acceptance.mesh.Fixture.Member;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
@@ -52,6 +53,25 @@ class DataDiagnosisTest {
                 .contains(CARS + " LIMIT 1\" was refused", "dql_restrict_subscriptions = false");
 
         kitchen.subscribe(CARS).awaitHealthy(1);
+    }
+
+    @Test
+    void many_writers() {
+        try (Tuning.Scope scope = Tuning.production()
+                .with(StoreThreshold.WARNED_DOCUMENT_ACTORS, 2)
+                .install()) {
+            Member till = fixture.peer("till").subscribe(CARS);
+            Member kitchen = fixture.peer("kitchen").subscribe(CARS);
+            till.execute("INSERT INTO cars DOCUMENTS ({'_id': 'total', 'a': 1})");
+            kitchen.execute("INSERT INTO cars DOCUMENTS ({'_id': 'total', 'b': 1})");
+            kitchen.start(till.start().address());
+            assertThat(till.awaitCauses(Cause.MANY_WRITERS))
+                    .containsExactly(
+                            "Document `_id = \"total\"` of cars has 2 or more writers, and accepts no new one at 65536.");
+
+            till.execute("DELETE FROM cars WHERE _id = 'total'");
+            till.awaitHealthy(1);
+        }
     }
 
     @Test

@@ -74,6 +74,7 @@ public final class Database {
     private final ReadFailures readFailures;
     private final Trimming trimming;
     private final DamageWatch damageWatch;
+    private final ManyWritersWatch manyWriters;
 
     /** Opens or creates the database on the environment's durable storage. Blocks; called before the loop runs. */
     public Database(Env env, DatabaseConfig config) {
@@ -204,6 +205,8 @@ public final class Database {
                 new Trimming(env, store::published, writer, this::keeping, attachments::discard, redelivery::onTrimmed);
         publisher.listen(trimming::onCommit);
         publisher.listen(redelivery::onCommit);
+        this.manyWriters = new ManyWritersWatch(env.clock());
+        publisher.listen(manyWriters::onCommit);
         writer.whenDiskIsFull(trimming::onDiskFull);
         // Earlier channels get the capacity of a paced link first, and a remote query must not wait for a whole
         // attachment.
@@ -245,6 +248,10 @@ public final class Database {
 
     public DamageWatch damageWatch() {
         return damageWatch;
+    }
+
+    public ManyWritersWatch manyWriters() {
+        return manyWriters;
     }
 
     /**

@@ -37,6 +37,7 @@ public final class Commit implements AutoCloseable {
     private final List<DocumentKey> behindReleasedCopy;
     private final List<DocumentKey> repairs;
     private final List<AttachmentId> newReferences;
+    private final List<DocumentKey> withManyWriters;
     private final List<Reference> givenUpBlobs;
 
     Commit(
@@ -51,6 +52,7 @@ public final class Commit implements AutoCloseable {
             List<DocumentKey> behindReleasedCopy,
             List<DocumentKey> repairs,
             List<AttachmentId> newReferences,
+            List<DocumentKey> withManyWriters,
             List<Reference> givenUpBlobs) {
         this.id = id;
         this.hlc = hlc;
@@ -63,6 +65,7 @@ public final class Commit implements AutoCloseable {
         this.behindReleasedCopy = behindReleasedCopy;
         this.repairs = repairs;
         this.newReferences = newReferences;
+        this.withManyWriters = withManyWriters;
         this.givenUpBlobs = givenUpBlobs;
     }
 
@@ -177,6 +180,11 @@ public final class Commit implements AutoCloseable {
      */
     public List<AttachmentId> newReferences() {
         return newReferences;
+    }
+
+    /** Returns the first few changed documents that have {@link io.ibid.core.crdt.ManyWriters}. */
+    public List<DocumentKey> withManyWriters() {
+        return withManyWriters;
     }
 
     /** Returns the tokens whose undelivered blobs the application has discarded. */

@@ -383,6 +383,7 @@ public final class Store implements AutoCloseable {
                 applied.behindReleasedCopy(),
                 applied.repairs(),
                 applied.newReferences(),
+                applied.withManyWriters(),
                 UndeliveredBlobTable.removedBy(change.sidePuts()));
     }
 

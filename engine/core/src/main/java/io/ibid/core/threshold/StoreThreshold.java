@@ -12,6 +12,8 @@ public enum StoreThreshold implements Threshold {
     LIST_POSITION_NUMBERS(Range.limit(64)),
     /** The most actors in the version vector of a document; a deletion may exceed it. */
     DOCUMENT_ACTORS(Range.limit(65_536)),
+    /** From this many actors on, a change of the document causes a warning. */
+    WARNED_DOCUMENT_ACTORS(Range.limit(4_096)),
     /** The most events that have cells in one document. */
     DOCUMENT_DOTS(Range.limit(65_536)),
     /** The size of the fields that a tombstone keeps for routing, as canonical CBOR. */

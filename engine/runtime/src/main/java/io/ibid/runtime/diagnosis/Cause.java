@@ -1,6 +1,7 @@
 package io.ibid.runtime.diagnosis;
 
 import io.ibid.core.auth.SetLimit;
+import io.ibid.core.crdt.ManyWriters;
 import java.util.Locale;
 
 /**
@@ -101,6 +102,7 @@ public enum Cause {
     ARCHIVE_EXPIRY_FAILING("Let the server list and delete the archive's objects. It tries again within an hour."),
     ARCHIVE_UNVERIFIED("Let the server list and read the archive's objects, and run ibid check --archive."),
     ARCHIVE_STORE("Change the bucket as the message says."),
+    MANY_WRITERS(ManyWriters.REMEDY),
     DOCUMENTS_SET_ASIDE("system:sync_degradations lists the documents, each with its remedy."),
     DATA_LOST("Read system:losses, enter lost work again, and then dismiss the rows with DELETE FROM system:losses.");
 

@@ -74,9 +74,11 @@ public record Finding(
      * ones.
      */
     String id() {
-        // Refused subscriptions, the sets of users, and a driver's problems of one kind, differ only in their messages.
+        // Refused subscriptions, documents, the sets of users, and a driver's problems of one kind, differ only in
+        // their messages.
         boolean differsByMessage = (ownRemedy != null && cause != Cause.PERMISSION_DENIED)
                 || cause == Cause.SUBSCRIPTION_REFUSED
+                || cause == Cause.MANY_WRITERS
                 || cause == Cause.SET_FAILING;
         String variant = differsByMessage ? Integer.toHexString(message.hashCode()) : null;
         return Stream.of(cause.code(), peer, address, collection, variant)

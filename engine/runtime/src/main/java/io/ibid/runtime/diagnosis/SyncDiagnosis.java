@@ -2,6 +2,7 @@ package io.ibid.runtime.diagnosis;
 
 import static io.ibid.core.threshold.SyncThreshold.FINDINGS_PER_CAUSE;
 
+import io.ibid.core.crdt.ManyWriters;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
@@ -133,12 +134,20 @@ public final class SyncDiagnosis implements SystemCollection {
                             RadioCheck.findings(facts),
                             DataCheck.findings(facts),
                             UndeliveredCheck.findings(database, snapshot),
+                            manyWriters(snapshot),
                             AttachmentCheck.findings(database, isServer),
                             ScopeCheck.findings(facts, history),
                             RelayCheck.findings(facts, history))
                     .flatMap(List::stream)
                     .toList();
         }
+    }
+
+    private List<Finding> manyWriters(Published snapshot) {
+        return database.manyWriters().documents(snapshot).stream()
+                .map(key -> new Finding(Cause.MANY_WRITERS, ManyWriters.describe(key.collection(), key.id()))
+                        .withCollection(key.collection()))
+                .toList();
     }
 
     private Facts gather(SyncFacts state, Published snapshot) {

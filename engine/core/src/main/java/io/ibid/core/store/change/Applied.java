@@ -31,4 +31,5 @@ public record Applied(
         boolean evicts,
         List<DocumentKey> behindReleasedCopy,
         List<DocumentKey> repairs,
-        List<AttachmentId> newReferences) {}
+        List<AttachmentId> newReferences,
+        List<DocumentKey> withManyWriters) {}

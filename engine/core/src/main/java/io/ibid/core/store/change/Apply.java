@@ -206,7 +206,8 @@ public final class Apply {
                 evicts,
                 behindReleasedCopy,
                 repairs,
-                tables.newReferences());
+                tables.newReferences(),
+                tables.withManyWriters());
     }
 
     private void reap(Change.Reap reap) {

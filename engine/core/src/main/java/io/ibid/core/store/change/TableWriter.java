@@ -1,6 +1,7 @@
 package io.ibid.core.store.change;
 
 import io.ibid.core.crdt.Author;
+import io.ibid.core.crdt.ManyWriters;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
@@ -26,6 +27,7 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordFlags;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.ChannelThreshold;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +56,7 @@ final class TableWriter {
     private final TreeMap<Integer, long[]> countChanges = new TreeMap<>();
     private final TreeMap<Integer, Long> reaped = new TreeMap<>();
     private final List<AttachmentId> newReferences = new ArrayList<>();
+    private final List<DocumentKey> withManyWriters = new ArrayList<>();
     private Metadata.Identity identity;
     private long evictions;
 
@@ -97,6 +100,17 @@ final class TableWriter {
         return collections;
     }
 
+    List<DocumentKey> withManyWriters() {
+        return withManyWriters;
+    }
+
+    /** Each actor takes a byte beside the value, so few vectors need to be read. */
+    private static boolean hasManyWriters(Encoded document, Supplier<VersionVector> vv) {
+        return !document.isTombstone()
+                && document.body().length - document.valueBytes() >= StoreThreshold.WARNED_DOCUMENT_ACTORS.value()
+                && ManyWriters.deserveWarning(vv.get().size());
+    }
+
     List<AttachmentId> newReferences() {
         return newReferences;
     }
@@ -137,6 +151,9 @@ final class TableWriter {
         expiry(collection, id, before, after);
         count(collection, before == null ? 0 : before.flags(), after.flags());
         updateEviction(collection, id, before, stub, vv);
+        if (withManyWriters.size() < ManyWriters.LISTED_MAX && hasManyWriters(after, vv)) {
+            withManyWriters.add(key);
+        }
     }
 
     private void references(int collection, DocumentKey key, @Nullable Record before, @Nullable Record after) {

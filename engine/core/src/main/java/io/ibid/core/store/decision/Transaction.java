@@ -12,6 +12,7 @@ import io.ibid.core.crdt.Hint;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.InitialContent;
 import io.ibid.core.crdt.Known;
+import io.ibid.core.crdt.ManyWriters;
 import io.ibid.core.crdt.Node;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.ErrorCode;
@@ -650,6 +651,11 @@ public final class Transaction implements Target {
     private void written(Pending pending, VersionVector vv, Encoded encoded, String verb) {
         wrote(pending, encoded, vv);
         DocumentSize.check(pending.key.id(), encoded, settings, verb, warnings);
+        if (ManyWriters.deserveWarning(vv.size()) && !encoded.isTombstone()) {
+            warnings.add(new Warning(
+                    pending.key.id().value(),
+                    ManyWriters.describe(pending.key.collection(), pending.key.id()) + " " + ManyWriters.REMEDY));
+        }
         if (encoded.mayHaveTokens() && !author.readsEverything()) {
             markUnbackedReferences(pending);
         }
