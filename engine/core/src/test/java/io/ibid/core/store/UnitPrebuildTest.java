@@ -118,6 +118,25 @@ class UnitPrebuildTest {
     }
 
     @Test
+    void a_scan_finds_a_built_document_in_what_was_a_run_of_tombstones() {
+        try (TestStore sender = new TestStore(1);
+                TestStore receiver = new TestStore(2)) {
+            for (int i = 10; i < 50; i++) {
+                receiver.upsert("{\"_id\":\"d" + i + "\"}");
+                receiver.delete("d" + i);
+            }
+            sender.upsert("{\"_id\":\"d30a\"}");
+            Consumer<TestStore> scan =
+                    store -> assertThat(store.scan(TestStore.CARS)).isEmpty();
+
+            assertThat(receive(receiver, TestUnit.since(sender, 0), false, scan, scan))
+                    .isTrue();
+
+            assertThat(receiver.scan(TestStore.CARS)).contains("{\"_id\":\"d30a\"}");
+        }
+    }
+
+    @Test
     void a_new_index_makes_the_tables_stale() {
         assertThat(usesTablesAfter(store -> {
                     store.createIndex("by_n", true, "n");
