@@ -401,7 +401,7 @@ public final class SyncEngine {
 
     /** Returns which tombstones the remote peers no longer need, as of now. */
     public Reaper.Guard purgeHorizon() {
-        return host.peers().purgeHorizon(sessions.deliveredUpTo(), host.access().scopes());
+        return host.peers().purgeHorizon(sessions.deliveredUpTo(), host.access().scopes(), host.deliveries()::endsHere);
     }
 
     /** Expires the remote peers that have had no session for so long. */

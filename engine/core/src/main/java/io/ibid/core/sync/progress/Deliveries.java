@@ -331,7 +331,13 @@ public final class Deliveries implements DeliveryStatus {
     public boolean isExpected(String collection) {
         return expects(isServer ? Destination.UPSTREAM : Destination.REMOTE_PEER)
                 && DocumentKey.isUserCollection(collection)
-                && scopes.of(collection) != SyncScope.LOCAL_PEER_ONLY;
+                && scopes.of(collection) != SyncScope.LOCAL_PEER_ONLY
+                && !endsHere(collection);
+    }
+
+    /** Returns whether this is a regional server that keeps the collection from its upstream, as a cell does. Any thread. */
+    public boolean endsHere(String collection) {
+        return expects(Destination.UPSTREAM) && !scopes.of(collection).admits(true);
     }
 
     @Override

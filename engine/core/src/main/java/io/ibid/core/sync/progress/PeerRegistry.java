@@ -232,11 +232,19 @@ public final class PeerRegistry {
                 .toList();
     }
 
-    /** @param deliveredUpTo the commit up to which all sessions have delivered everything */
-    public Reaper.Guard purgeHorizon(long deliveredUpTo, SyncScopes scopes) {
+    /**
+     * @param deliveredUpTo the commit up to which all sessions have delivered everything
+     * @param endsHere see {@link Deliveries#endsHere}
+     */
+    public Reaper.Guard purgeHorizon(long deliveredUpTo, SyncScopes scopes, Predicate<String> endsHere) {
         boolean hasServer = hadServer || byKey.values().stream().anyMatch(PeerProgress::isServer);
         return new PurgeHorizon(
-                deliveredUpTo, hasServer ? serverHas() : PurgeHorizon.NO_SERVER, refusedByServers(), setAside, scopes);
+                deliveredUpTo,
+                hasServer ? serverHas() : PurgeHorizon.NO_SERVER,
+                refusedByServers(),
+                setAside,
+                scopes,
+                endsHere);
     }
 
     /** Returns whether the local wall clock is so far ahead of every remote peer's that nothing should expire by it. */
@@ -406,7 +414,8 @@ public final class PeerRegistry {
             long serverHas,
             List<SetAsideList> refusedByServers,
             SetAsideIndex setAside,
-            SyncScopes scopes)
+            SyncScopes scopes,
+            Predicate<String> endsHere)
             implements Reaper.Guard {
         /** In place of a server's commit: this store has never connected to a server. */
         static final long NO_SERVER = Long.MAX_VALUE;
@@ -414,7 +423,9 @@ public final class PeerRegistry {
         @Override
         public boolean mayPurge(DocumentKey key, long commit) {
             boolean goesToServers = scopes.of(key.collection()).admits(true) || Ablation.ANCHORACK.isOn();
-            boolean awaitsServer = serverHas != NO_SERVER && !(goesToServers && serverHas >= commit);
+            boolean awaitsServer = serverHas != NO_SERVER
+                    && !endsHere.test(key.collection())
+                    && !(goesToServers && serverHas >= commit);
             return delivered >= commit
                     && !setAside.isRefusedForClock(key)
                     && refusedByServers.stream().noneMatch(list -> list.contains(key))
