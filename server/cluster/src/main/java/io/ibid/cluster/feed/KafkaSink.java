@@ -4,6 +4,7 @@ import io.ibid.cluster.KafkaErrors;
 import io.ibid.cluster.KafkaSettings;
 import io.ibid.cluster.TopicCreation;
 import io.ibid.core.store.image.FeedEvent;
+import io.ibid.server.feed.FeedSource;
 import io.ibid.server.feed.Sink;
 import io.ibid.server.feed.SinkException;
 import java.nio.charset.StandardCharsets;
@@ -49,6 +50,7 @@ final class KafkaSink implements Sink {
     private final KafkaSettings settings;
     private final String topic;
     private final int partitions;
+    private final FeedSource source;
     private @Nullable Producer<byte[], byte[]> producer;
 
     /**
@@ -57,10 +59,11 @@ final class KafkaSink implements Sink {
      */
     private boolean isProbing;
 
-    KafkaSink(KafkaSettings settings, String topic, int partitions) {
+    KafkaSink(KafkaSettings settings, String topic, int partitions, FeedSource source) {
         this.settings = settings;
         this.topic = topic;
         this.partitions = partitions;
+        this.source = source;
     }
 
     @Override
@@ -220,11 +223,20 @@ final class KafkaSink implements Sink {
 
     private List<ProducerRecord<byte[], byte[]>> records(Producer<byte[], byte[]> open, FeedEvent event) {
         if (!event.isRequeryRequired()) {
-            return List.of(new ProducerRecord<>(topic, event.key(), event.json()));
+            return List.of(record(null, event.key(), event));
         }
         return open.partitionsFor(topic).stream()
-                .map(partition -> new ProducerRecord<>(topic, partition.partition(), REQUERY_KEY, event.json()))
+                .map(partition -> record(partition.partition(), REQUERY_KEY, event))
                 .toList();
+    }
+
+    /** @param partition null to choose it by the key */
+    private ProducerRecord<byte[], byte[]> record(@Nullable Integer partition, byte[] key, FeedEvent event) {
+        ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(topic, partition, key, event.json());
+        record.headers()
+                .add(FeedSource.SERVER_HEADER, source.server().getBytes(StandardCharsets.UTF_8))
+                .add(FeedSource.FEED_HEADER, source.feed().getBytes(StandardCharsets.UTF_8));
+        return record;
     }
 
     private SinkException failure(String operation, Exception cause) {

@@ -2,6 +2,7 @@ package io.ibid.cluster.feed;
 
 import io.ibid.cluster.KafkaSettings;
 import io.ibid.core.value.Value;
+import io.ibid.server.feed.FeedSource;
 import io.ibid.server.feed.Sink;
 import io.ibid.server.feed.SinkType;
 import io.ibid.server.http.Failure;
@@ -110,8 +111,8 @@ public final class KafkaSinkType implements SinkType {
     }
 
     @Override
-    public Sink open(Fields configuration) {
-        return new KafkaSink(settings(configuration), configuration.text("topic"), partitions(configuration));
+    public Sink open(Fields configuration, FeedSource source) {
+        return new KafkaSink(settings(configuration), configuration.text("topic"), partitions(configuration), source);
     }
 
     private KafkaSettings settings(Fields fields) {

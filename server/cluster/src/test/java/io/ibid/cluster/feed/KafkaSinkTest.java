@@ -9,6 +9,7 @@ import io.ibid.cluster.TestKafka;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.server.feed.FeedSource;
 import io.ibid.server.feed.Sink;
 import io.ibid.server.feed.SinkException;
 import io.ibid.server.http.Fields;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KafkaSinkTest {
+    private static final FeedSource SOURCE = new FeedSource("server", "feed");
+
     private final String topic = "feed-" + UUID.randomUUID();
 
     private static Fields fields(String json) {
@@ -92,7 +95,8 @@ class KafkaSinkTest {
         FeedEvent requery = FeedEvent.requeryRequired(7, 0);
         String marker = new String(requery.json(), UTF_8);
         String large = "x".repeat(3 << 20);
-        try (Sink sink = new KafkaSinkType(settings()).open(fields("{'topic':'" + topic + "','partitions':3}"))) {
+        try (Sink sink =
+                new KafkaSinkType(settings()).open(fields("{'topic':'" + topic + "','partitions':3}"), SOURCE)) {
             List<FeedEvent> events = List.of(event("a", "1"), requery, event("a", large), event("a", "3"));
             assertThat(sendUntil(sink, events, "large")).isNull();
         }
@@ -109,7 +113,7 @@ class KafkaSinkTest {
         }
         List<FeedEvent> events =
                 List.of(event("a", "1"), event("a", "2"), event("a", "x".repeat(200_000)), event("a", "4"));
-        try (Sink sink = new KafkaSink(settings(), topic, 1)) {
+        try (Sink sink = new KafkaSink(settings(), topic, 1, SOURCE)) {
             assertThat(sendUntil(sink, events, "larger than"))
                     .hasMessageContaining("cannot write to the topic " + topic);
         }
@@ -127,7 +131,7 @@ class KafkaSinkTest {
         assertThat(Json.write(type.describe(configured)))
                 .contains("sasl.jaas.config")
                 .doesNotContain("hunter2");
-        try (Sink sink = type.open(configured)) {
+        try (Sink sink = type.open(configured, SOURCE)) {
             assertThatThrownBy(sink::connect)
                     .hasMessageContaining("sasl.jaas.config")
                     .hasMessageNotContaining("hunter2");

@@ -163,7 +163,8 @@ final class Delivery {
         storePosition();
         SinkSecrets.requireComplete(definition.sink(), Value.Struct.EMPTY);
         requireAllowedHosts(null);
-        Sink connected = sink == null ? types.of(definition.sink()).open(new Fields(definition.sink())) : sink;
+        FeedSource source = new FeedSource(database.peerKey(), definition.name());
+        Sink connected = sink == null ? types.of(definition.sink()).open(new Fields(definition.sink()), source) : sink;
         sink = connected;
         connected.connect();
         while (!isStopping) {

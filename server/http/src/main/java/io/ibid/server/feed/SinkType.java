@@ -8,5 +8,5 @@ import io.ibid.server.http.Fields;
  */
 public interface SinkType extends DestinationType {
 
-    Sink open(Fields configuration);
+    Sink open(Fields configuration, FeedSource source);
 }

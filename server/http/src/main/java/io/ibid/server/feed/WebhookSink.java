@@ -39,11 +39,13 @@ final class WebhookSink implements Sink {
     private final URI url;
     private final WebhookSigner signer;
     private final int concurrency;
+    private final FeedSource source;
 
-    WebhookSink(URI url, WebhookSigner signer, int concurrency) {
+    WebhookSink(URI url, WebhookSigner signer, int concurrency, FeedSource source) {
         this.url = url;
         this.signer = signer;
         this.concurrency = concurrency;
+        this.source = source;
     }
 
     @Override
@@ -110,6 +112,8 @@ final class WebhookSink implements Sink {
     private HttpRequest request(FeedEvent event) {
         return ProviderClient.newRequest(url)
                 .header("Content-Type", "application/json")
+                .header(FeedSource.SERVER_HEADER, source.server())
+                .header(FeedSource.FEED_HEADER, source.feed())
                 .header(
                         WebhookSigner.HEADER,
                         signer.sign(Instant.now(), new String(event.json(), StandardCharsets.UTF_8)))

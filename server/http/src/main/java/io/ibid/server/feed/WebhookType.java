@@ -69,9 +69,9 @@ final class WebhookType implements SinkType {
     }
 
     @Override
-    public Sink open(Fields configuration) {
+    public Sink open(Fields configuration, FeedSource source) {
         return new WebhookSink(
-                url(configuration), new WebhookSigner(secrets(configuration)), concurrency(configuration));
+                url(configuration), new WebhookSigner(secrets(configuration)), concurrency(configuration), source);
     }
 
     private static URI url(Fields fields) {

@@ -71,7 +71,7 @@ class DeliveryTest {
         }
 
         @Override
-        public Sink open(Fields configuration) {
+        public Sink open(Fields configuration, FeedSource source) {
             return this;
         }
 

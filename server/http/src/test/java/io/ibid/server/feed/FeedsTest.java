@@ -45,7 +45,7 @@ class FeedsTest {
     private static final String SECRET = "c2VjcmV0LW9mLXRoZS1mZWVk";
 
     /** A request that a webhook has accepted. Its event has single quotes. */
-    private record Posted(String path, String signature, String body) {
+    private record Posted(String path, String signature, String feed, String server, String body) {
         String event() {
             return body.replace('"', '\'');
         }
@@ -73,6 +73,8 @@ class FeedsTest {
                 Posted request = new Posted(
                         exchange.getRequestURI().getPath(),
                         exchange.getRequestHeaders().getFirst("ditto-signature"),
+                        exchange.getRequestHeaders().getFirst("ibid-feed"),
+                        exchange.getRequestHeaders().getFirst("ibid-server"),
                         new String(exchange.getRequestBody().readAllBytes(), UTF_8));
                 int status = script.status(request);
                 if (status == 204) {
@@ -205,6 +207,8 @@ class FeedsTest {
         assertThat(events("fast").getLast()).endsWith(head + "'upsert','oldValue':null,'newValue':{'_id':1,'kw':90}}}");
         for (Posted request : accepted) {
             assertThat(request.signature).isEqualTo(signature(request, secret));
+            assertThat(request.path).isEqualTo("/" + request.feed);
+            assertThat(request.server).isEqualTo(server.database.peerKey());
         }
         awaitIdle("fast");
         assertThat(get("/metrics"))

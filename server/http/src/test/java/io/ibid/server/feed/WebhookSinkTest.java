@@ -34,7 +34,10 @@ class WebhookSinkTest {
         webhook = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         Thread.ofVirtual().start(this::serve);
         sink = new WebhookSink(
-                URI.create("http://127.0.0.1:" + webhook.getLocalPort()), new WebhookSigner(List.of("c2VjcmV0")), 1);
+                URI.create("http://127.0.0.1:" + webhook.getLocalPort()),
+                new WebhookSigner(List.of("c2VjcmV0")),
+                1,
+                new FeedSource("server", "feed"));
     }
 
     @AfterEach
