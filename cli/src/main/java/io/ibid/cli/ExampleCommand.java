@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExample:%n",
         footer = "  ./ibid example chat ann --shared-key friends.pem")
 final class ExampleCommand implements Callable<Integer> {
-    static final String NAMES = "tasks, chat, till, logins, shops or serial";
+    static final String NAMES = "tasks, chat, till, logins, shops, cells or serial";
 
     @Parameters(arity = "0..1", paramLabel = "NAME", defaultValue = "", description = "The example.")
     private String name;

@@ -118,7 +118,7 @@ class MainTest {
     void an_example_that_does_not_exist_is_told_from_those_that_do() {
         assertThat(run("example", "dance", "ann")).isEqualTo(2);
         assertThat(err.toString())
-                .startsWith("error: there is no example dance: tasks, chat, till, logins, shops or serial");
+                .startsWith("error: there is no example dance: tasks, chat, till, logins, shops, cells or serial");
     }
 
     @Test

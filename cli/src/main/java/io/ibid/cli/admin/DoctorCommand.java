@@ -154,10 +154,12 @@ public final class DoctorCommand implements Callable<Integer> {
     }
 
     private void print(Findings findings, Value.@Nullable Struct backups, StatementClient client, PrintWriter out) {
+        UpstreamStatus upstream = UpstreamStatus.read(client);
         if (format.isJson()) {
             Value.Struct.Builder report = Value.Struct.builder()
                     .put("healthy", Value.of(findings.rows().isEmpty()))
-                    .put("findings", findings.toValue());
+                    .put("findings", findings.toValue())
+                    .put("upstream", upstream.toValue());
             if (backups != null) {
                 List.of("archiveLagMs", "backupAgeMs").forEach(name -> report.put(name, backups.get(name)));
                 report.put(VERIFICATION_AGE, Objects.requireNonNullElse(backups.get(VERIFICATION_AGE), Value.NULL));
@@ -172,6 +174,7 @@ public final class DoctorCommand implements Callable<Integer> {
         } else {
             findings.lines(Console.columns()).forEach(out::println);
         }
+        upstream.print(out);
         if (backups != null) {
             String archive = backups.get("archiveLagMs") instanceof Value.Int(long ms) ? span(ms) + " behind" : "none";
             String backup = backups.get("backupAgeMs") instanceof Value.Int(long ms) ? span(ms) + " ago" : "none";

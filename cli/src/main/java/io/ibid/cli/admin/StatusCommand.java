@@ -93,6 +93,7 @@ public final class StatusCommand implements Callable<Integer> {
                     .filter(row -> row.get("_id") instanceof Value.Text(String id) && RadioKind.isRadio(id))
                     .toList();
             status.put("radios", radios.isEmpty() ? Value.MISSING : array(radios));
+            status.put("upstream", UpstreamStatus.read(client).toValue());
             Value.Struct mesh = api == null ? null : api.getIfAvailable("mesh");
             if (mesh != null) {
                 status.put("mesh", mesh);
@@ -157,6 +158,12 @@ public final class StatusCommand implements Callable<Integer> {
         }
         if (status.get("loginHold") instanceof Value.Struct hold) {
             out.println(LoginsCommand.describe(hold));
+            out.println();
+        }
+        if (status.get("upstream") instanceof Value.Array links) {
+            UpstreamStatus upstream = new UpstreamStatus(structs(links));
+            upstream.print(out);
+            upstream.printLeaks(out);
             out.println();
         }
         List<Value.Struct> peers = structs(status.get("peers"));

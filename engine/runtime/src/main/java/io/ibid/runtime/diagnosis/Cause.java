@@ -71,6 +71,10 @@ public enum Cause {
             "Connect the two ends directly, by a configured address or by discovery, or give the devices of each shop a sync group of their own."),
     SYNC_SCOPE(
             "If the collection should sync, remove it from user_collection_sync_scopes on the peer that withholds it."),
+    CELL_LEAK(
+            "Give the collection the scope SmallPeersOnly in user_collection_sync_scopes, on every server of the cell. Then remove its copies at the centre with EVICT, not DELETE. If it should reach the centre, give it the scope AllPeers."),
+    NO_CENTRE(
+            "Start every server of the cell with --connect and --subscribe. If it is no longer a cell, remove its SmallPeersOnly scopes."),
     PERMISSION_DENIED("Grant the permission at the identity provider, and let the device log in again."),
     SET_FAILING(
             "Correct the set's query at the login provider, and let the user log in again. If the store is damaged, repair that."),

@@ -24,6 +24,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ public final class SyncDiagnosis implements SystemCollection {
     private final boolean isServer;
     private final Map<Cause, String> remedies;
     private volatile Supplier<List<Finding>> serverCheck = List::of;
+    private volatile Function<SyncFacts, List<Finding>> cellCheck = any -> List.of();
 
     /** @param remedies replace those that do not apply to this platform */
     public SyncDiagnosis(
@@ -57,6 +59,11 @@ public final class SyncDiagnosis implements SystemCollection {
     /** Sets the source of the findings that only the HTTP server knows, such as those on its users' permissions. */
     public void setServerCheck(Supplier<List<Finding>> check) {
         serverCheck = check;
+    }
+
+    /** Sets the source of a server's {@linkplain UpstreamReport#findings findings as a cell}. */
+    public void setCellCheck(Function<SyncFacts, List<Finding>> check) {
+        cellCheck = check;
     }
 
     @Override
@@ -137,6 +144,7 @@ public final class SyncDiagnosis implements SystemCollection {
                             manyWriters(snapshot),
                             AttachmentCheck.findings(database, isServer),
                             ScopeCheck.findings(facts, history),
+                            cellCheck.apply(state),
                             RelayCheck.findings(facts, history))
                     .flatMap(List::stream)
                     .toList();

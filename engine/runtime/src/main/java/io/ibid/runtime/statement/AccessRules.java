@@ -131,7 +131,7 @@ public final class AccessRules {
         sharedSystem(READ_ALL, "collection_sizes", "data_sync_info", "peer_access", "peers", "system_info", "vitals");
         sharedSystem(READ_ALL, "sync_degradations", "sync_diagnosis", "sync_peers", "sync_subscriptions");
         sharedSystem(READ_ALL, "transports_info");
-        system(READ_ALL, "active_requests", "request_history", "shared_statements", "metrics");
+        system(READ_ALL, "active_requests", "request_history", "shared_statements", "metrics", "upstream");
         system(READ_ALL, "authors", "losses", "missing_attachments", "undelivered", "unsynced_evictions");
         system(DIAGNOSTICS, "logs", "support_bundles");
         sharedSystem(ADMIN, "revocations");

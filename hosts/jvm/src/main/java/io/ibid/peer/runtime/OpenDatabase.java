@@ -211,6 +211,10 @@ public final class OpenDatabase implements AutoCloseable {
         loop.runSoon(() -> database.routedQueries().start(transport.tunnelSecurity()));
 
         database.store().register(supportBundles);
+        if (options.server()) {
+            database.store().register(sync.upstream());
+            engine.diagnosis().setCellCheck(sync.upstream()::findings);
+        }
 
         loop.runSoon(() -> database.listen(commit -> commits.published(commit.id())));
         this.cluster = new ClusterControl(database.indexing(), settings, options.leadership());

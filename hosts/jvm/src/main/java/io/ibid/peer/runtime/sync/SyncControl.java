@@ -28,6 +28,7 @@ import io.ibid.peer.transport.tls.Authorities;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.peer.transport.tls.TrustedCertificates;
+import io.ibid.runtime.diagnosis.UpstreamReport;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.radio.Radio;
 import io.ibid.runtime.radio.RadioKind;
@@ -76,6 +77,7 @@ public final class SyncControl implements SyncState {
     private final Lan lan;
     private final Map<RadioKind, RadioTransport> radios = new EnumMap<>(RadioKind.class);
     private final SyncStatus status;
+    private final UpstreamReport upstream;
     /** The open ports by address; empty unless sync is active. */
     private final Map<String, Transport.Listener> listeners = new LinkedHashMap<>();
 
@@ -106,6 +108,7 @@ public final class SyncControl implements SyncState {
             radios.put(kind, new RadioTransport(kind, context, lan::membership));
         }
         this.status = database.sync().status();
+        this.upstream = new UpstreamReport(database, this::facts);
         dialling.whenChanged(() -> transport.setConfiguredAddresses(dialling.addresses()));
         transport.followPrivacySetting(() -> database.parameters().current().get(Catalogue.TRANSPORTS_STRICT_PRIVACY));
         transport.whenCredentialChanges(this::onCredentialChanged);
@@ -150,6 +153,11 @@ public final class SyncControl implements SyncState {
      */
     public void actAsRegionalServer() {
         onLoop(database.sync()::actAsRegionalServer);
+        onLoop(upstream::onSettingsChanged);
+    }
+
+    public UpstreamReport upstream() {
+        return upstream;
     }
 
     /** Returns whether this peer can authenticate to other peers now, by a shared key or a valid certificate. */
@@ -489,7 +497,10 @@ public final class SyncControl implements SyncState {
 
     /** Applies changed system parameters to the sessions before it returns. */
     public void parametersChanged() {
-        onLoop(database::parametersChanged);
+        onLoop(() -> {
+            database.parametersChanged();
+            upstream.onSettingsChanged();
+        });
         lan.reconcile();
         radios.values().forEach(RadioTransport::reconcile);
     }

@@ -1,0 +1,140 @@
+package io.ibid.acceptance.cells;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.sync.status.SyncTotals;
+import io.ibid.core.value.Value;
+import io.ibid.runtime.statement.ExecuteOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Shows by counted work that cells divide a chain's load, and leave none of it to the centre. Each till is one shop. */
+@Tag("long")
+class CellScaleTest {
+    private static final int SHOPS = 64;
+    private static final int ORDERS = 200;
+    private static final int ORDERS_PER_COMMIT = 50;
+
+    @TempDir
+    private Path folder;
+
+    private record ServerWork(long readRecords, long storedOrders, long receivedDocuments, long receivedBytes) {
+        static ServerWork of(CellPeer server) {
+            SyncTotals totals = server.totals();
+            return new ServerWork(
+                    totals.readRecords(),
+                    server.select("orders").size(),
+                    totals.receivedDocuments(),
+                    totals.receivedBytes());
+        }
+    }
+
+    /** Tills that are spread evenly over the cells. */
+    private record CellChain(CellPeer centre, List<CellPeer> cells, List<CellPeer> tills) {
+        static CellChain start(CellRig rig, int cellCount, int shops) throws IOException {
+            CellChain chain = new CellChain(rig.centre(), new ArrayList<>(), new ArrayList<>());
+            chain.centre.run("INSERT INTO menu DOCUMENTS ({'_id': 'soup', 'price': 0}), ({'_id': 'tea', 'price': 0})");
+            for (int i = 0; i < cellCount; i++) {
+                chain.cells.add(rig.cell("cell" + i));
+                chain.cells.getLast().awaitCount("menu", 2);
+            }
+            for (int i = 0; i < shops; i++) {
+                chain.tills.add(rig.till("s" + i, chain.cells.get(i % cellCount).url()));
+                chain.tills.getLast().awaitCount("menu", 2);
+            }
+            return chain;
+        }
+
+        void sell(int first, int count) {
+            for (int number = first; number < first + count; number += ORDERS_PER_COMMIT) {
+                for (int i = 0; i < tills.size(); i++) {
+                    tills.get(i).sell("s" + i, number, ORDERS_PER_COMMIT);
+                }
+            }
+        }
+
+        void awaitDelivery() {
+            tills.forEach(CellPeer::awaitDelivery);
+            cells.forEach(CellPeer::awaitDelivery);
+        }
+
+        void setPrices(int price) {
+            centre.database.transaction(transaction -> {
+                for (String dish : List.of("soup", "tea")) {
+                    String update = "UPDATE menu SET price = %d WHERE _id = '%s'".formatted(price, dish);
+                    transaction
+                            .execute(update, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
+                            .close();
+                }
+                return price;
+            });
+        }
+    }
+
+    @Test
+    void each_cell_does_its_share_and_the_centre_none() throws IOException {
+        ServerWork single = null;
+        for (int count : List.of(1, 2, 4)) {
+            try (CellRig rig = new CellRig(folder.resolve("cells" + count))) {
+                CellChain chain = CellChain.start(rig, count, SHOPS);
+                chain.sell(0, ORDERS);
+                chain.awaitDelivery();
+
+                List<ServerWork> cells =
+                        chain.cells.stream().map(ServerWork::of).toList();
+                System.out.println(cells + ", centre: " + ServerWork.of(chain.centre));
+                single = count == 1 ? cells.getFirst() : single;
+                double share = 1.2 / count;
+                for (ServerWork cell : cells) {
+                    assertThat(cell.storedOrders).isEqualTo(SHOPS * ORDERS / count);
+                    assertThat(cell.readRecords).isBetween(1L, (long) (share * single.readRecords));
+                    assertThat(cell.receivedDocuments).isBetween(1L, (long) (share * single.receivedDocuments));
+                    assertThat(cell.receivedBytes).isBetween(1L, (long) (share * single.receivedBytes));
+                }
+                if (count == 4) {
+                    twiceTheOrdersCostTheCentreNothing(chain);
+                    aTransactionOfTheCentreAppearsWhole(chain);
+                }
+            }
+        }
+    }
+
+    private static void twiceTheOrdersCostTheCentreNothing(CellChain chain) {
+        ServerWork before = ServerWork.of(chain.centre);
+        chain.sell(ORDERS, ORDERS);
+        chain.awaitDelivery();
+        ServerWork after = ServerWork.of(chain.centre);
+        System.out.println("centre: " + after);
+        assertThat(after.storedOrders).isZero();
+        assertThat(after.readRecords).isEqualTo(before.readRecords);
+        assertThat(after.receivedDocuments).isEqualTo(before.receivedDocuments);
+        assertThat(after.receivedBytes - before.receivedBytes)
+                .as("only keepalives and progress")
+                .isLessThan(SHOPS * ORDERS / 4);
+    }
+
+    private static void aTransactionOfTheCentreAppearsWhole(CellChain chain) {
+        Set<Integer> distinctPrices = ConcurrentHashMap.newKeySet();
+        for (CellPeer till : chain.tills) {
+            till.database.observe(
+                    "SELECT DISTINCT price FROM menu",
+                    Value.Struct.EMPTY,
+                    ExecuteOptions.FLEXIBLE,
+                    result -> distinctPrices.add(result.rest().size()));
+        }
+        for (int price = 1; price <= 5; price++) {
+            chain.setPrices(price);
+            for (CellPeer till : chain.tills) {
+                till.awaitCount("menu WHERE price = " + price, 2);
+            }
+        }
+        assertThat(distinctPrices).containsExactly(1);
+    }
+}
