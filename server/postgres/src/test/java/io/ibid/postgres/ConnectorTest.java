@@ -156,7 +156,7 @@ class ConnectorTest extends ConnectorFixture {
                 "{'id':'a\\u0000','sqlState':'22021'}",
                 "{'id':'ä','sqlState':'23514'}",
                 "{'id':'日本','sqlState':'22P05'}");
-        assertThat(sql("SELECT id FROM ibid.rejections"))
+        assertThat(sql("SELECT id FROM ibid.rejections WHERE sql_state <> 'backup'"))
                 .containsExactlyInAnyOrder("\"a\\u0000\"", "\"ä\"", "\"\\u65e5\\u672c\"");
         assertThat(sql("SELECT message FROM ibid.rejections")).anyMatch(message -> message.contains("größe"));
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.server.feed.Connectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes that need a unique value or a row which another write gives up. */
 class HeldValuesTest extends BacklogFixture {
@@ -29,6 +31,30 @@ class HeldValuesTest extends BacklogFixture {
 
         awaitListed("{'id':4,'s':'23505','v':{'name':'e'}}");
         assertThat(rows("t")).containsExactly("(1,b,2,waits)", "(2,a,,)", "(4,d,,)", "(5,e,,)");
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @ValueSource(booleans = {false, true})
+    void half_of_a_swap_waits_for_the_other_beside_an_invalid_write(boolean isOtherEvicted) throws Exception {
+        sql("""
+                CREATE TABLE t (id int PRIMARY KEY, name text UNIQUE, note varchar(2), tag text);
+                INSERT INTO t VALUES (1, 'a'), (2, 'b');
+                CREATE FUNCTION busy() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'busy' USING ERRCODE = '55000'; END $$;
+                CREATE TRIGGER busy BEFORE UPDATE ON t FOR EACH ROW WHEN (NEW.tag IS NOT NULL) EXECUTE FUNCTION busy()""");
+        connectTables("{'t':{}}");
+        if (isOtherEvicted) {
+            dql("EVICT FROM t WHERE _id = 1");
+        }
+        offline(
+                "UPDATE t SET tag = 'waits' WHERE _id = 1",
+                "UPDATE t SET note = 'long' WHERE _id = 2",
+                "UPDATE t SET name = 'b' WHERE _id = 1; UPDATE t SET name = 'a' WHERE _id = 2");
+        sync();
+        sql("DROP FUNCTION busy CASCADE");
+
+        awaitListed("{'id':2,'s':'22001','v':{'note':'long'}}");
+        assertThat(rows("t")).containsExactly("(1,b,,waits)", "(2,a,,)");
     }
 
     @Test

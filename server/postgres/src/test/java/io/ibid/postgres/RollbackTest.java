@@ -596,16 +596,7 @@ class RollbackTest extends BacklogFixture {
     @CsvSource({"IBID, false", "IBID, true", "POSTGRES, false"})
     void no_resync_mixes_the_children_of_two_rows_with_one_sequence_key(Connector.Keep keep, boolean isPulled)
             throws Exception {
-        connectors.delete("shop", false);
-        connectors.close();
-        connectors = new Connectors(database, this::hosts);
-        database.sync().stop();
-        sql("""
-                CREATE TABLE invoices (id serial PRIMARY KEY, name text);
-                CREATE TABLE items (id text PRIMARY KEY, invoice int REFERENCES invoices); INSERT INTO items VALUES ('moved')""");
-        connectTables("{'invoices':{},'items':{}}");
-        restart();
-        settle();
+        connectInvoices();
         sql("INSERT INTO invoices VALUES (2, 'Bob'); INSERT INTO items VALUES ('bob', 2)");
         if (isPulled) {
             settle();
@@ -638,6 +629,204 @@ class RollbackTest extends BacklogFixture {
 
         assertStock("(1,100,paid)", "(2,100,office)", "(3,100,old)");
         assertListed("{'id':1,'note':'old'}");
+    }
+
+    @Test
+    void a_rejection_outlasts_a_restore_although_no_device_has_its_values() throws Exception {
+        backUp(true);
+        dql("UPDATE stock APPLY shelf INCREMENT BY -200 WHERE _id = 1");
+        write(
+                "INSERT INTO stock DOCUMENTS ({'_id': 4, 'pin': 7})",
+                "UPDATE stock SET note = 'far too long' WHERE _id = 4");
+        settle();
+        reopen(backup);
+        dql("UPDATE stock APPLY shelf INCREMENT BY -300 WHERE _id = 1"); // gets the number of the lost rejection
+        resync(Connector.Keep.POSTGRES);
+
+        assertListed("{'id':1,'n':-300}", "{'id':1,'n':-200}", "{'id':4,'note':'far too long'}");
+        assertThat(dql("SELECT * FROM connector_rejections WHERE `document`.pin = 7"))
+                .isEmpty();
+        sql("UPDATE stock SET shelf = 501 WHERE id = 1");
+        settle();
+        retryAll();
+        assertStock("(1,1,old)", "(2,100,old)", "(3,100,old)", "(4,0,)");
+    }
+
+    @Test
+    @Tag("long")
+    void a_restore_lists_a_retried_write_once_unless_it_has_arrived_and_a_dismissed_one_never() throws Exception {
+        backUp(true);
+        dql("UPDATE stock APPLY shelf INCREMENT BY -200 WHERE _id < 4");
+        settle();
+        dql("DELETE FROM connector_rejections WHERE _id.id = 3");
+        waiting().untilTrue(() -> {
+            step(ConnectorTask.Kind.PUSH);
+            return sql("SELECT 1 FROM ibid.rejections WHERE sql_state = 'backup'")
+                            .size()
+                    == 2;
+        });
+        sql("UPDATE stock SET shelf = 201 WHERE id = 1");
+        settle();
+        retryAll();
+        new SetAsideWrites(running).retry(null); // is never pushed
+        reopen(backup);
+        resync(Connector.Keep.POSTGRES);
+
+        assertStock("(1,1,old)", "(2,100,old)", "(3,100,old)");
+        assertListed("{'id':2,'n':-200}");
+    }
+
+    @Test
+    @Tag("long")
+    void a_large_rejection_outlasts_a_restore_without_a_column_that_is_omitted_since() throws Exception {
+        sql("ALTER TABLE stock ADD extra text");
+        step(ConnectorTask.Kind.WATCH);
+        restart();
+        settle();
+        backUp(true);
+        String note = "n".repeat(220_000);
+        dql("INSERT INTO stock DOCUMENTS ({'_id': 4, 'extra': 'hidden', 'note': '" + note + "'})");
+        settle();
+        reopen(backup);
+        connectors.update(
+                "shop",
+                json("{'tables':{'stock':{'counters':['shelf'],'omit':['extra']},'sales':{'log':true}}}"),
+                Role.ADMIN);
+        resync(Connector.Keep.POSTGRES);
+
+        awaitListed("{'id':4,'s':'22001','v':{'note':'" + note + "'}}");
+    }
+
+    @Test
+    @Tag("long")
+    void a_lost_push_is_listed_although_a_pending_write_repeats_it_and_the_server_is_restored_later() throws Exception {
+        backUp(true);
+        postgres.snapshot();
+        write("UPDATE stock SET note = 'paid' WHERE _id = 1");
+        settle();
+        rollBackPostgres();
+        write("UPDATE stock SET note = 'open' WHERE _id = 1", "UPDATE stock SET note = 'paid' WHERE _id = 1");
+        resync(Connector.Keep.POSTGRES);
+        assertListed("{'id':1,'note':'paid'}");
+
+        reopen(backup);
+        resync(Connector.Keep.POSTGRES);
+        assertListed("{'id':1,'note':'paid'}");
+    }
+
+    @Test
+    @Tag("long")
+    void a_lost_push_is_listed_although_the_pull_has_repeated_it_after_an_eviction() throws Exception {
+        postgres.snapshot();
+        write("UPDATE stock SET note = 'till' WHERE _id = 1");
+        dql("EVICT FROM stock WHERE _id = 1");
+        settle();
+        sell(1, 1);
+        settle();
+        rollBackPostgres();
+        resync(Connector.Keep.POSTGRES);
+
+        assertListed("{'id':1,'note':'till','n':-1}");
+    }
+
+    @ParameterizedTest
+    @Tag("long")
+    @ValueSource(booleans = {false, true})
+    void keeping_ibid_rejects_an_insert_that_has_collided_with_a_row_which_postgres_has_lost(boolean isPulledFirst)
+            throws Exception {
+        connectInvoices();
+        postgres.snapshot();
+        sql("INSERT INTO invoices VALUES (2, 'Bob'); INSERT INTO items VALUES ('bob', 2)");
+        offline(
+                "INSERT INTO invoices DOCUMENTS ({'_id': 2, 'name': 'Ann'})",
+                "INSERT INTO items DOCUMENTS ({'_id': 'ann', 'invoice': 2})");
+        if (isPulledFirst) {
+            pull();
+        }
+        write();
+        pull();
+        rollBackPostgres();
+        resync(Connector.Keep.IBID);
+
+        assertThat(rows("invoices")).containsExactly("(2,Bob)");
+        assertThat(rows("items")).containsExactly("(bob,2)", "(moved,)");
+        assertListed("{'id':2}", "{'id':'ann'}");
+    }
+
+    @Test
+    @Tag("long")
+    void a_collision_that_a_restore_has_lost_still_keeps_its_writer_from_the_other_row() throws Exception {
+        connectInvoices();
+        backUp(true);
+        sql("INSERT INTO invoices VALUES (2, 'Bob')");
+        write("INSERT INTO invoices DOCUMENTS ({'_id': 2, 'name': 'Ann'})");
+        settle();
+        reopen(backup);
+        resync(Connector.Keep.POSTGRES);
+        awaitListed("{'id':2,'s':'23505','v':{'name':'Ann'}}");
+        write(
+                "UPDATE invoices SET name = 'Anne' WHERE _id = 2",
+                "INSERT INTO items DOCUMENTS ({'_id': 'ann', 'invoice': 2})");
+        settle();
+
+        assertThat(rows("invoices")).containsExactly("(2,Bob)");
+        assertListed("{'id':2}", "{'id':2}", "{'id':'ann'}");
+    }
+
+    @Test
+    @Tag("long")
+    void a_lost_retry_is_listed_although_it_returns_to_a_document_that_still_has_its_value() throws Exception {
+        write("UPDATE stock SET note = 'far too long' WHERE _id = 1");
+        backUp(true);
+        settle();
+        new SetAsideWrites(running).retry(null);
+        dql("UPDATE stock SET note = 'seen' WHERE _id = 2");
+        deliver();
+        waiting()
+                .untilTrue(() ->
+                        !onDevice("SELECT * FROM stock WHERE note = 'seen'").isEmpty());
+        disconnect();
+        reopen(backup);
+        write();
+        resync(Connector.Keep.POSTGRES);
+
+        assertListed("{'id':1,'note':'far too long'}");
+    }
+
+    @Test
+    @Tag("long")
+    void a_collision_is_listed_with_its_own_values_although_it_returns_with_those_of_the_other_row() throws Exception {
+        connectInvoices();
+        backUp(true);
+        dql("INSERT INTO invoices DOCUMENTS ({'_id': 2, 'name': 'Eve'})");
+        offline("INSERT INTO invoices DOCUMENTS ({'_id': 2, 'name': 'Ann'})");
+        sql("INSERT INTO invoices VALUES (2, 'Bob')");
+        pull();
+        deliver();
+        waiting()
+                .untilTrue(() ->
+                        !onDevice("SELECT * FROM invoices WHERE name = 'Bob'").isEmpty());
+        disconnect();
+        reopen(backup);
+        resync(Connector.Keep.POSTGRES);
+        write();
+        settle();
+
+        assertThat(dql("SELECT `values`.name AS name FROM connector_rejections WHERE operation = 'insert'"))
+                .contains(json("{'name':'Ann'}"));
+    }
+
+    private void connectInvoices() throws Exception {
+        connectors.delete("shop", false);
+        connectors.close();
+        connectors = new Connectors(database, this::hosts);
+        database.sync().stop();
+        sql("""
+                CREATE TABLE invoices (id serial PRIMARY KEY, name text);
+                CREATE TABLE items (id text PRIMARY KEY, invoice int REFERENCES invoices); INSERT INTO items VALUES ('moved')""");
+        connectTables("{'invoices':{},'items':{}}");
+        restart();
+        settle();
     }
 
     /** The copy checks the host before each batch, and fails if that is barred. */

@@ -1,6 +1,8 @@
 package io.ibid.postgres.change;
 
 import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
 import java.util.Base64;
@@ -78,6 +80,21 @@ public record Refusal(
         return part == null
                 ? message
                 : message + SEPARATOR + Base64.getEncoder().encodeToString(Cbor.encode(part));
+    }
+
+    /** Writes the SQLSTATE, the constraint and the message. */
+    void write(ByteWriter out) {
+        Cbor.write(out, ColumnValues.text(sqlState));
+        Cbor.write(out, ColumnValues.text(constraint));
+        out.text(message);
+    }
+
+    static Refusal read(ByteReader in) {
+        return new Refusal(readText(in), readText(in), in.text());
+    }
+
+    private static @Nullable String readText(ByteReader in) {
+        return Cbor.read(in) instanceof Value.Text(String text) ? text : null;
     }
 
     public Refusal ofPart(Value.Struct refused) {

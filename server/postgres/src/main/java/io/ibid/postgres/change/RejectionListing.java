@@ -57,7 +57,8 @@ public record RejectionListing(
     }
 
     /** Lists the work that a resync overwrites. */
-    public static RejectionListing ofResync(long startedMs, Table table, ConnectorEvent lost, String message) {
+    public static RejectionListing ofResync(
+            long startedMs, @Nullable Table table, ConnectorEvent lost, String message) {
         RejectionListing usual = of(-startedMs, table, lost, new Refusal(null, null, message));
         return new RejectionListing(
                 usual.collection, usual.id, usual.sequence, "resync", usual.contents, usual.refusal, usual.write, null);
@@ -113,6 +114,10 @@ public record RejectionListing(
             }
         }
         return increments.build();
+    }
+
+    public RejectionListing withNextSequence() {
+        return new RejectionListing(collection, id, sequence + 1, operation, contents, refusal, write, waitsUntil);
     }
 
     public boolean isWaiting() {

@@ -1,5 +1,6 @@
 package io.ibid.postgres.change;
 
+import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Slot;
@@ -7,6 +8,7 @@ import io.ibid.core.crdt.Slots;
 import io.ibid.core.store.image.FieldWrite;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Finds the writes that make up a stored document. Stateless. */
 public final class SurvivingWrites {
@@ -20,6 +22,24 @@ public final class SurvivingWrites {
                 && of(document).stream()
                         .anyMatch(write ->
                                 write.path().depth() == 0 && write.dot().hlc() > hlc);
+    }
+
+    /** Returns the assignments that have lost only against their own value, as the pull writes it again after an eviction. */
+    public static List<FieldWrite> repeatedBy(Predicate<Actor> isConnector, Document document) {
+        List<FieldWrite> writes = new ArrayList<>();
+        Slots slots = document.slots();
+        for (int i = 0; i < slots.size(); i++) {
+            Slot slot = slots.slot(i);
+            int last = slot.size() - 1;
+            for (int cell = 0; cell < last; cell++) {
+                if (slot.cell(cell) instanceof Cell.Register
+                        && slot.cell(cell).equals(slot.cell(last))
+                        && isConnector.test(slot.dot(last).actor())) {
+                    writes.add(new FieldWrite(slots.key(i).path(), slot.dot(cell), null));
+                }
+            }
+        }
+        return writes;
     }
 
     /** Returns the winning write of each field, the shares and the RESTART of each counter, and the insert or the deletion. */

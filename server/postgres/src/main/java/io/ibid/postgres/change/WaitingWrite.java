@@ -8,8 +8,6 @@ import io.ibid.core.store.image.FieldWrite;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
-import io.ibid.core.value.Cbor;
-import io.ibid.core.value.Value;
 import io.ibid.postgres.table.ConnectorSettings;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,7 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An event that has left the feed, and that PostgreSQL has neither applied nor finally refused. Immutable.
@@ -87,25 +84,20 @@ public record WaitingWrite(
 
     public byte[] encode() {
         ByteWriter out = new ByteWriter(256).text(generation);
-        Cbor.write(out, ColumnValues.text(refusal.sqlState()));
-        Cbor.write(out, ColumnValues.text(refusal.constraint()));
-        out.text(refusal.message()).varint(queues.size());
+        refusal.write(out);
+        out.varint(queues.size());
         queues.forEach(queue -> out.fixed64(queue.getMostSignificantBits()).fixed64(queue.getLeastSignificantBits()));
         return out.blob(event.encode(sinceMs).encode()).toByteArray();
     }
 
     public static WaitingWrite decode(long sequence, ByteReader in) {
         String generation = in.text();
-        Refusal refusal = new Refusal(readText(in), readText(in), in.text(), true);
+        Refusal refusal = Refusal.read(in).withMayPassLater(true);
         List<UUID> queues = new ArrayList<>();
         for (long count = in.varint(); count > 0; count--) {
             queues.add(new UUID(in.fixed64(), in.fixed64()));
         }
         FeedEvent stored = FeedEvent.decode(in.blob());
         return new WaitingWrite(sequence, generation, stored.timeMs(), refusal, queues, ConnectorEvent.decode(stored));
-    }
-
-    private static @Nullable String readText(ByteReader in) {
-        return Cbor.read(in) instanceof Value.Text(String text) ? text : null;
     }
 }

@@ -6,10 +6,12 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
+import io.ibid.postgres.change.ColumnValues;
 import io.ibid.postgres.change.ConnectorEvents;
 import io.ibid.postgres.change.RowChange;
 import io.ibid.postgres.reference.ForeignKey;
 import io.ibid.postgres.session.ConnectorSession;
+import io.ibid.postgres.store.ConnectedDocuments;
 import io.ibid.postgres.store.ConnectorFeed;
 import io.ibid.postgres.store.UnappliedInsert;
 import io.ibid.postgres.store.UnappliedInserts;
@@ -20,8 +22,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +42,12 @@ final class ContestedKeys {
     /** The documents with a dropped insert. The feed's retention bounds them. */
     private final Set<DocumentKey> inserted = new HashSet<>();
 
+    private final Unconfirmed dropped;
+
     /** Reads the dropped events after a position, up to a sequence number. */
     ContestedKeys(ConnectorSession session, Connection sql, Outbox.Position start, long last) throws SQLException {
         ConnectorFeed feed = session.feed();
+        this.dropped = new Unconfirmed(feed, start);
         this.tables = session.tables();
         this.keys = new ArrayList<>(ForeignKey.read(session, sql));
         keys.removeIf(key -> key.name() == null || !hasSequenceKey(key.parent().collection()));
@@ -77,6 +84,51 @@ final class ContestedKeys {
 
     boolean keepsAllEventsOf(DocumentKey document) {
         return inserted.contains(document);
+    }
+
+    /**
+     * Marks an insert as a collision if the pull has put another row into its document. PostgreSQL may have lost that row, so
+     * that the push would find the key free.
+     */
+    ConnectorEvent withKnownCollision(ConnectorEvent event, Image image) {
+        Table table = tables.get(event.key().collection());
+        Value.Struct values = event.after();
+        if (table == null
+                || !table.hasSequenceKey()
+                || values == null
+                || event.before() != null
+                || !isNewInsert(event, image)) {
+            return event;
+        }
+        dropped.catchUp(image);
+        Value.Struct written = values;
+        boolean isReplaced = false;
+        long commit = event.commit();
+        for (Iterator<ConnectorEvent> events =
+                        dropped.eventsOf(image, event.key()).iterator();
+                events.hasNext() && written != null; ) {
+            ConnectorEvent later = events.next();
+            if (later.commit() > commit && later.origin() != ConnectorEvent.Origin.LOSS) {
+                isReplaced |= hasOtherValues(table, written, later.before());
+                written = later.after();
+                commit = later.commit();
+            }
+        }
+        return isReplaced || hasOtherValues(table, written, ConnectedDocuments.document(image, event.key()))
+                ? event.between(values, values)
+                        .withConcurrentInsert(Objects.requireNonNullElse(event.winningInsert(), values))
+                : event;
+    }
+
+    /** Only the pull changes a document without an event. */
+    private static boolean hasOtherValues(Table table, Value.@Nullable Struct written, Value.@Nullable Struct found) {
+        return written != null
+                && found != null
+                && table.columns().stream()
+                        .map(Column::name)
+                        .anyMatch(name -> written.indexOf(name) >= 0
+                                && found.indexOf(name) >= 0
+                                && !ColumnValues.areSame(written.get(name), found.get(name)));
     }
 
     /** Returns the part of an update that writes such references, or null. */

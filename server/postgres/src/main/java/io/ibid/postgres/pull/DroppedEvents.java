@@ -44,7 +44,8 @@ final class DroppedEvents {
                 Stream<ConnectorEvent> outside = batch.stream()
                         .flatMap(event ->
                                 Stream.ofNullable(keptPart(event, image.record(event.key()) == null, contested)))
-                        .map(DroppedEvents::checkedByLedger);
+                        .map(DroppedEvents::checkedByLedger)
+                        .map(event -> contested.withKnownCollision(event, image));
                 return Stream.concat(outside, surplus.stream())
                         .distinct()
                         .filter(event -> pending.eventsOf(image, event.key()).noneMatch(event::equals))

@@ -190,7 +190,10 @@ final class Reconciler implements Copy.Documents {
         });
     }
 
-    private ConnectorCheckpoint finish() throws InterruptedException {
+    private ConnectorCheckpoint finish() throws SQLException, InterruptedException {
+        if (plan().kind() != CopyPlan.Kind.FIRST) {
+            stored = new LostRejections(session, ledgerSql, stored).listAgain();
+        }
         if (plan().kind() == CopyPlan.Kind.KEEP_POSTGRES) {
             store.configuration().listLosses();
             // After a restore, a row may differ from an event's old values because of that device's own earlier write.

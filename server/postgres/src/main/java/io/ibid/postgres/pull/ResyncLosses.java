@@ -108,8 +108,9 @@ final class ResyncLosses {
     RowConflict conflict(Image head, Record record, Value.@Nullable Struct row, Value.@Nullable Struct document) {
         DocumentKey key = record.key();
         List<FieldWrite> all = session.ledger().survivingWrites(record);
-        List<FieldWrite> hidden =
-                plan.listsDeletions() && row != null && document != null ? hiddenWrites(head, key, all) : List.of();
+        List<FieldWrite> hidden = plan.kind() == CopyPlan.Kind.KEEP_POSTGRES && row != null && document != null
+                ? hiddenWrites(head, key, all)
+                : List.of();
         if (!plan.listsLosses() && document != null) {
             return new RowConflict(layout, row, document, hidden, isExact());
         }
@@ -153,8 +154,8 @@ final class ResyncLosses {
     }
 
     /**
-     * Returns the undelivered writes that have set a field back to the value of a restored backup. Their pending events show
-     * no change, although the row has another value.
+     * Returns the undelivered writes that have set a field back to the value that the server had. Their pending events
+     * show no change, although the row has another value after a restore of either side.
      */
     private List<FieldWrite> hiddenWrites(Image head, DocumentKey key, List<FieldWrite> surviving) {
         return unconfirmed

@@ -8,11 +8,13 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.change.ColumnValues;
 import io.ibid.postgres.change.ConnectorEvents;
+import io.ibid.postgres.change.RejectionBackup;
 import io.ibid.postgres.change.RejectionListing;
 import io.ibid.postgres.change.RowChange;
 import io.ibid.postgres.change.SurvivingWrites;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.PushLedger;
+import io.ibid.postgres.session.RejectionBackups;
 import io.ibid.postgres.store.ConnectedDocuments;
 import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.store.ConnectorDocumentWriter;
@@ -53,6 +55,9 @@ public final class RowComparison {
 
     /** The documents of the current batch whose writes are settled without an event. */
     private final List<PushLedger.Matched> matched = new ArrayList<>();
+
+    /** The backups of the current batch's rejections. */
+    private final List<RejectionBackup> backups = new ArrayList<>();
 
     RowComparison(
             ConnectorSession session,
@@ -105,6 +110,8 @@ public final class RowComparison {
             store.configuration().extendRetention(eventBytes.get());
             store.writer().append(written, head -> eventsFor(head, table, losingRows));
         }
+        new RejectionBackups(session.slot(), ledgerSql).add(backups);
+        backups.clear();
         session.ledger().recordMatched(ledgerSql, matched);
         matched.clear();
         session.activity()
@@ -153,6 +160,7 @@ public final class RowComparison {
                 ? eventFor(head, table, key, expected)
                 : awaitsRejection ? null : overwrite(head, documents, table, key, expected);
         if (loss != null) {
+            backups.add(RejectionBackup.of(table, loss));
             documents.list(loss); // after the write, since the copy for a retry records whether the document is gone
         }
         return event;

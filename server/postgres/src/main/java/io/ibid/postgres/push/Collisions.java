@@ -4,6 +4,7 @@ import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
+import io.ibid.postgres.change.ConnectorEvents;
 import io.ibid.postgres.change.PendingChange;
 import io.ibid.postgres.change.Refusal;
 import io.ibid.postgres.change.RowChange;
@@ -129,7 +130,10 @@ public final class Collisions {
         }
         Span span = spans.get(pending.key());
         if (span != null && pending.sequence() >= span.insert && pending.sequence() <= span.last) {
-            return true;
+            // A copy inserts the row with which the earlier insert has collided.
+            return pending.sequence() == span.insert
+                    || pending.commit() != ConnectorEvents.COPY_COMMIT
+                    || !change.isInsert();
         }
         StoredCollision stored = change.isInsert() ? null : StoredCollision.find(feed.entries(), image, pending.key());
         return stored != null && stored.isUnknownTo(pending, image);

@@ -81,7 +81,7 @@ final class LargeCommit {
     private final Collisions collisions;
     private final Orphans orphans;
     private final StaleWrites staleWrites;
-    private final LostRejections lostRejections;
+    private final NewParts newParts = new NewParts();
     private final Set<Table> written = new HashSet<>();
 
     /** The sequence numbers of the events that are attempted, in the order of their commits and then of their writing. */
@@ -121,7 +121,6 @@ final class LargeCommit {
         this.collisions = collisions;
         this.orphans = orphans;
         this.staleWrites = staleWrites;
-        this.lostRejections = new LostRejections(session, from);
     }
 
     /**
@@ -223,12 +222,9 @@ final class LargeCommit {
             if (gate.mustRepeat(rejected, List.of())) {
                 mustRepeat.set(true);
             } else {
-                gate.reject(sql, lostRejections.mark(sql, rejected));
+                gate.reject(sql, newParts.narrow(rejected));
             }
         });
-        if (!mustRepeat.get()) {
-            lostRejections.record(sql, List.of());
-        }
         return !mustRepeat.get();
     }
 
@@ -238,9 +234,8 @@ final class LargeCommit {
 
     private @Nullable PendingChange changeAt(long sequence) {
         PendingChange change = gate.admit(sequence, eventAt(sequence), tables);
-        // A duplicate that a lost server has rejected is still the parent of its children.
-        return change == null || refusals.containsKey(sequence)
-                ? change
+        return change == null
+                ? null
                 : DuplicateWrites.remove(List.of(change), pushed).getFirst();
     }
 
@@ -254,12 +249,9 @@ final class LargeCommit {
         // The ledger must be asked for a losing insert before it records the event of its merge.
         forEachPart(sequence -> true, ConnectorEvent::isLosingInsert, part -> {
             pushed.putAll(session.ledger().findPushed(sql, part));
-            lostRejections
-                    .find(sql, part, pushed)
-                    .forEach((change, refusal) -> refusals.put(change.sequence(), refusal));
             session.ledger().record(sql, part);
             KeySequences.warnOfReachableKeys(session, sql, part);
-            staleWrites.find(sql, DuplicateWrites.remove(part, pushed)).forEach((change, refusal) -> {
+            staleWrites.find(sql, newParts.removeDuplicates(part, pushed)).forEach((change, refusal) -> {
                 if (change.staleColumns().isEmpty()) {
                     refusals.put(change.sequence(), refusal);
                 } else {

@@ -63,13 +63,12 @@ final class PushTransaction {
         }
         List<PendingChange> changes = changes(session.tables());
         Map<Long, List<PushLedger.@Nullable Entry>> pushed = session.ledger().findPushed(sql, changes);
-        LostRejections lostRejections = new LostRejections(session, from);
-        Map<PendingChange, Refusal> rejectedBefore = lostRejections.find(sql, changes, pushed);
-        changes = DuplicateWrites.remove(changes, pushed);
+        NewParts newParts = new NewParts();
+        changes = newParts.removeDuplicates(changes, pushed);
         KeySequences.warnOfReachableKeys(session, sql, changes);
         changes = collisions.mark(sql, changes, feed.lastSequence());
         // The events are converted before the transaction, which must not be idle for long.
-        List<PendingChange> attempted = new ArrayList<>(gate.combine(LostRejections.without(changes, rejectedBefore)));
+        List<PendingChange> attempted = new ArrayList<>(gate.combine(changes));
         Map<PendingChange, Refusal> stale = staleWrites.removeStale(sql, attempted);
         Map<String, Table> tables = session.tables();
         PushBatch batch = new PushBatch(
@@ -81,7 +80,6 @@ final class PushTransaction {
         if (session.positions().advance(sql, from, end)) {
             Map<PendingChange, Refusal> refusals = batch.apply(queue);
             refusals.putAll(stale);
-            refusals.putAll(rejectedBefore);
             boolean mayNeedLaterRows = refusals.values().stream().anyMatch(Refusal::mayDependOnOtherRows)
                     || (refusals.containsValue(Refusal.NO_ROW)
                             && from.confirmed().sequence() < from.copyEnd());
@@ -101,8 +99,7 @@ final class PushTransaction {
                     && !reviewReferences(attempted, refusals, end)
                     && gate.holdBack(refusals, changes, () -> changes(tables))) {
                 refusals.keySet().removeIf(gate::isHeld);
-                gate.reject(sql, lostRejections.mark(sql, refusals));
-                lostRejections.record(sql, changes.stream().filter(gate::isHeld).toList());
+                gate.reject(sql, newParts.narrow(refusals));
                 session.ledger().record(sql, gate.withoutHeld(changes));
                 commit(events.size());
             } else {

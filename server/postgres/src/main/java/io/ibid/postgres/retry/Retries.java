@@ -14,6 +14,7 @@ import io.ibid.peer.runtime.feed.FeedStore;
 import io.ibid.postgres.change.RejectionListing;
 import io.ibid.postgres.change.WaitingWrite;
 import io.ibid.postgres.session.ConnectorSession;
+import io.ibid.postgres.session.RejectionBackups;
 import io.ibid.postgres.store.ConnectedDocuments;
 import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.store.ConnectorDocumentWriter;
@@ -27,6 +28,7 @@ import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,26 +69,35 @@ public final class Retries {
     }
 
     /** Removes the rejections whose writes an undo has brought back. PostgreSQL must have accepted that undo. */
-    public void removeRestored() throws InterruptedException {
+    public void removeRestored() throws SQLException, InterruptedException {
         for (List<DocumentId> page = page(null); !page.isEmpty(); page = page(page.getLast())) {
             List<DocumentId> ids = page;
-            write((head, documents) -> {
-                for (DocumentId id : ids) {
-                    RejectedWrite write = RejectedWrite.find(keys, head, id);
-                    if (write != null && isRestored(head, write)) {
-                        documents.unlist(id);
-                    }
+            List<DocumentId> restored = session.feed()
+                    .read(image -> ids.stream()
+                            .filter(id -> Stream.ofNullable(RejectedWrite.find(keys, image, id))
+                                    .anyMatch(write -> isRestored(image, write)))
+                            .toList());
+            if (!restored.isEmpty()) {
+                try (Connection sql = session.connect()) {
+                    removeBackups(sql, restored);
                 }
-            });
+                write((head, documents) -> restored.forEach(documents::unlist));
+            }
         }
+    }
+
+    private void removeBackups(Connection sql, List<DocumentId> rejections) throws SQLException {
+        new RejectionBackups(session.slot(), sql)
+                .remove(session.feed().read(image -> RejectedWrite.backupNames(keys, image, rejections)));
     }
 
     private List<DocumentId> page(@Nullable DocumentId after) {
         return session.feed().read(image -> RejectedWrite.ids(keys, image, after, PAGE));
     }
 
-    /** Removes the copies of rejections that were deleted. */
-    void removeDismissed(List<DocumentId> rejections) throws InterruptedException {
+    /** Removes the copies and the backups of rejections that were deleted. */
+    void removeDismissed(Connection sql, List<DocumentId> rejections) throws SQLException, InterruptedException {
+        removeBackups(sql, rejections);
         write((head, documents) -> rejections.stream()
                 .filter(id -> !RejectedWrite.isListed(head, id))
                 .forEach(documents::unlist));

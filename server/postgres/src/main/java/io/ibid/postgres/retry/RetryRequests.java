@@ -59,7 +59,7 @@ public final class RetryRequests {
         retries.retry(
                 sql, requests.stream().filter(this::isDue).map(DocumentId::of).toList());
         if (!dismissed.isEmpty()) {
-            retries.removeDismissed(dismissed);
+            retries.removeDismissed(sql, dismissed);
         }
     }
 

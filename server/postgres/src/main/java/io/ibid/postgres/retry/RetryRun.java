@@ -1,6 +1,7 @@
 package io.ibid.postgres.retry;
 
 import io.ibid.core.crdt.Arrivals;
+import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.UndoActors;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.image.ConnectorEvent;
@@ -18,7 +19,7 @@ import io.ibid.postgres.reference.ReferenceCheck;
 import io.ibid.postgres.retry.RetryDecision.Fact;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.PushLedger;
-import io.ibid.postgres.session.RejectionMarks;
+import io.ibid.postgres.session.RejectionBackups;
 import io.ibid.postgres.store.ConnectedDocuments;
 import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.store.ConnectorDocumentWriter;
@@ -37,6 +38,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
@@ -55,6 +57,7 @@ final class RetryRun {
     private final Map<String, Table> tables;
     private final ReferenceCheck references;
     private final RetryLedger ledger;
+    private final RejectionBackups backups;
 
     /** Has the rejections that {@link #prepare} has read. */
     private final Map<DocumentId, Set<Fact>> ledgerFacts = new HashMap<>();
@@ -62,11 +65,18 @@ final class RetryRun {
     /** The marks of the present batch's retries. */
     private final List<PushLedger.Matched> marks = new ArrayList<>();
 
+    /** By the name of its backup, the write of each retry of the present batch. */
+    private final Map<UUID, Dot> retried = new HashMap<>();
+
+    /** The backups of the present batch's rejections that have needed no write. */
+    private final List<UUID> arrived = new ArrayList<>();
+
     RetryRun(ConnectorSession session, Connection sql) throws SQLException, InterruptedException {
         this.session = session;
         this.keys = session.feed().entries();
         this.tables = session.tables();
         this.references = ReferenceCheck.begin(session, sql);
+        this.backups = new RejectionBackups(session.slot(), sql);
         this.ledger = new RetryLedger(session.ledger(), sql);
     }
 
@@ -91,6 +101,8 @@ final class RetryRun {
             new Retries(session).write((head, documents) -> batch.set(retryBatch(head, documents, rest)));
             outcomes.addAll(Objects.requireNonNull(batch.get()));
             ledger.add(marks);
+            backups.markRetried(retried);
+            backups.remove(arrived);
         }
         return outcomes;
     }
@@ -148,6 +160,8 @@ final class RetryRun {
 
     private List<RetryOutcome> retryBatch(Image head, ConnectorDocumentWriter documents, List<DocumentId> rest) {
         marks.clear();
+        retried.clear();
+        arrived.clear();
         List<DocumentId> batch = rest.subList(0, batchSize(head, rest));
         // Rows may reference each other. So all count as inserted at first, until that is true of those that are left.
         Set<DocumentId> passing = new HashSet<>(batch);
@@ -264,20 +278,26 @@ final class RetryRun {
         if (outcome == RetryOutcome.PAUSED) {
             return outcome;
         }
+        Dot written = null;
         if (outcome == RetryOutcome.RETRIED) {
             RowChange change = changeOf(Objects.requireNonNull(RejectedWrite.find(keys, head, id)));
             // The push adds up the increments under all names of a counter. Its echo updates the former ones.
             if (documents.tryWrite(
                             change.table().withoutFormerNames(), change.event().key(), decision.wanted())
                     == null) {
-                documents.noteRetried(RejectionListing.sequenceOf(id), change.event());
-                marks.add(RejectionMarks.ofRetry(change.event()));
+                written = documents.noteRetried(RejectionListing.sequenceOf(id), change.event());
                 marks.add(RetryLedger.markOf(RejectionListing.sequenceOf(id), change));
             } else {
                 outcome = RetryOutcome.UNFIT;
             }
         }
         if (outcome.isDone()) {
+            UUID backup = RejectedWrite.backupNames(keys, head, List.of(id)).getFirst();
+            if (written == null) {
+                arrived.add(backup);
+            } else {
+                retried.put(backup, written);
+            }
             documents.unlist(id);
         } else if (outcome != RetryOutcome.UNKNOWN) {
             documents.changeRemedy(id, "It cannot be retried: " + outcome.reason + ".");

@@ -165,32 +165,6 @@ public record Positions(String slot) {
                 stored.confirmed().sequence());
     }
 
-    /** Returns why a document's event was last rejected under a sequence number, or null if that was in this generation. */
-    public @Nullable Refusal formerRefusal(Connection sql, String generation, DocumentKey key, long sequence)
-            throws SQLException {
-        record Stored(String generation, String id, Refusal refusal) {}
-        String id = toAscii(Json.write(key.id().value()));
-        Stored last = Sql.query(
-                        sql,
-                        "SELECT generation, id, sql_state, constraint_name, message FROM ibid.rejections WHERE connector = ?"
-                                + " AND sequence = ? AND collection = ? AND sql_state NOT LIKE '" + WAITS
-                                + "%' ORDER BY rejected_at DESC",
-                        row -> new Stored(
-                                row.getString(1),
-                                toAscii(row.getString(2)),
-                                Refusal.stored(row.getString(3), row.getString(4), row.getString(5))),
-                        slot,
-                        sequence,
-                        key.collection())
-                .stream()
-                .filter(row -> row.id.equals(id))
-                .findFirst()
-                .orElse(null);
-        return last == null || last.generation.equals(generation)
-                ? null
-                : new Refusal(last.refusal.sqlState(), last.refusal.constraint(), last.refusal.message());
-    }
-
     /** Removes the rows of waiting events after a sequence number that the pull has stored. */
     public void removeConfirmedWaits(Connection sql, long after, ConnectorCheckpoint stored) throws SQLException {
         update(
@@ -258,8 +232,9 @@ public record Positions(String slot) {
     void removeOldRejections(Connection sql) throws SQLException {
         update(
                 sql,
-                "DELETE FROM ibid.rejections WHERE connector = ? AND rejected_at < now() - CAST(? AS interval)",
+                "DELETE FROM ibid.rejections WHERE connector IN (?, ?) AND rejected_at < now() - CAST(? AS interval)",
                 slot,
+                RejectionBackups.ownerOf(slot),
                 REJECTIONS_KEPT);
     }
 
@@ -268,12 +243,16 @@ public record Positions(String slot) {
         Slots.drop(sql, slot);
         for (String table : List.of("ibid.positions", "ibid.rejections")) {
             if (number(sql, "SELECT count(to_regclass(?))", table) == 1) {
-                update(sql, "DELETE FROM " + table + " WHERE connector = ?", slot);
+                update(
+                        sql,
+                        "DELETE FROM " + table + " WHERE connector IN (?, ?)",
+                        slot,
+                        RejectionBackups.ownerOf(slot));
             }
         }
     }
 
-    private static int update(Connection sql, String text, Object... arguments) throws SQLException {
+    static int update(Connection sql, String text, Object... arguments) throws SQLException {
         try (PreparedStatement statement = prepare(sql, text, arguments)) {
             return statement.executeUpdate();
         }

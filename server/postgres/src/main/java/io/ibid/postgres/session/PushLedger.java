@@ -39,6 +39,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -183,7 +184,9 @@ public final class PushLedger {
         if (record.vv().filter(dot -> !isOfConnector(dot.actor())).size() == 0) {
             return List.of();
         }
-        return SurvivingWrites.of(record.document()).stream()
+        return Stream.concat(
+                        SurvivingWrites.of(record.document()).stream(),
+                        SurvivingWrites.repeatedBy(this::isOfConnector, record.document()).stream())
                 .filter(write -> !isOfConnector(write.dot().actor()))
                 .toList();
     }

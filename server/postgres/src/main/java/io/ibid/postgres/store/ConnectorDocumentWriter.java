@@ -23,6 +23,7 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.change.ColumnValues;
 import io.ibid.postgres.change.Refusal;
+import io.ibid.postgres.change.RejectionBackup;
 import io.ibid.postgres.change.RejectionListing;
 import io.ibid.postgres.change.WaitingWrite;
 import io.ibid.postgres.table.Column;
@@ -32,6 +33,7 @@ import io.ibid.server.feed.Connector;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,6 +67,9 @@ public final class ConnectorDocumentWriter {
 
     /** The last rejected write of each document in this transaction. */
     private final Map<DocumentKey, RejectedWrite> lastRejected = new HashMap<>();
+
+    /** The final rejections of this transaction. */
+    private final Set<DocumentId> listed = new HashSet<>();
 
     private long rejections;
 
@@ -245,8 +250,46 @@ public final class ConnectorDocumentWriter {
         changing.apply(keys, head).forEach(transaction::put);
     }
 
-    /** Adds a rejection to {@code connector_rejections}, and keeps its write for a retry. */
+    /** Adds a rejection to {@code connector_rejections}, and keeps its write for a retry. Must follow the undo of that write. */
     public void list(RejectionListing rejection) {
+        ConnectorEvent write = rejection.retriableWrite();
+        DocumentKey key = write == null ? null : write.key();
+        Row undone = key == null ? null : transaction.source().find(key.collection(), key.id(), Typing.FLEXIBLE);
+        add(rejection, undone == null ? null : undone.document());
+    }
+
+    /** Lists a rejection of a lost server. The document may have changed since, so a retry takes none of its values for seen. */
+    public void listAgain(RejectionListing rejection) {
+        lastRejected.clear();
+        add(rejection, Value.Struct.EMPTY);
+    }
+
+    /** Whether another rejected write has a listing's id, as it can after a restore, which issues sequence numbers again. */
+    private boolean isTaken(RejectionListing rejection) {
+        DocumentId id = rejection.documentId();
+        ConnectorEvent write = rejection.write();
+        if (write == null || rejection.sequence() <= 0) {
+            return false;
+        }
+        return listed.contains(id)
+                || RejectedWrite.backupNames(keys, head, List.of(id)).stream()
+                        .anyMatch(name -> rejection.isWaiting()
+                                || !name.equals(RejectionBackup.nameOf(rejection.sequence(), write)));
+    }
+
+    /** @param undone the document after the write that undoes the rejected one, or null if it is absent */
+    private void add(RejectionListing given, Value.@Nullable Struct undone) {
+        RejectionListing rejection = given;
+        while (isTaken(rejection)) {
+            if (rejection.isWaiting()) {
+                return; // the id of a wait must have its number, so only its end is listed
+            }
+            rejection = rejection.withNextSequence();
+        }
+        put(rejection, undone);
+    }
+
+    private void put(RejectionListing rejection, Value.@Nullable Struct undone) {
         DocumentId id = rejection.documentId();
         Value.Struct document = rejection.describe(connector, Instant.now());
         unlist(id);
@@ -257,22 +300,21 @@ public final class ConnectorDocumentWriter {
         }
         ConnectorEvent write = rejection.retriableWrite();
         if (write != null) {
-            keep(rejection, write, parts);
+            listed.add(id);
+            keep(rejection, write, parts, undone);
         }
         notes.onListed(rejection);
         rejections += rejection.isWaiting() ? 0 : 1;
     }
 
-    /** A push's rejection must follow the write that undoes it. */
-    private void keep(RejectionListing rejection, ConnectorEvent write, int parts) {
+    private void keep(RejectionListing rejection, ConnectorEvent write, int parts, Value.@Nullable Struct undone) {
         DocumentKey key = write.key();
-        Row undone = transaction.source().find(key.collection(), key.id(), Typing.FLEXIBLE);
         String state = Objects.requireNonNullElse(rejection.refusal().sqlState(), "");
         boolean hadNoRow = undone == null || state.equals(Refusal.NO_ROW.sqlState());
         // The row of a resync or of a stale write may have values that the author has not seen.
         Value.Struct replaced = undone == null || rejection.sequence() < 0 || state.equals(Refusal.LOST.sqlState())
                 ? Value.Struct.EMPTY
-                : RejectedWrite.replacedBy(write, lastRejected.get(key), undone.document());
+                : RejectedWrite.replacedBy(write, lastRejected.get(key), undone);
         RejectedWrite copy = new RejectedWrite(
                 generation,
                 parts,
@@ -299,8 +341,8 @@ public final class ConnectorDocumentWriter {
                 .forEach(transaction::put);
     }
 
-    /** Notes that this transaction's write of a document is the retry of a rejected event. */
-    public void noteRetried(long sequence, ConnectorEvent event) {
+    /** Notes that this transaction's write of a document is the retry of a rejected event, and returns its dot. */
+    public @Nullable Dot noteRetried(long sequence, ConnectorEvent event) {
         Dot written = transaction.dotOf(event.key());
         if (written != null) {
             boolean isNew = ConnectedDocuments.document(head, event.key()) == null;
@@ -309,6 +351,7 @@ public final class ConnectorDocumentWriter {
                     .toSidePut(keys, event.key()));
             inserts.retrying(sequence, event, written.hlc()).forEach(transaction::put);
         }
+        return written;
     }
 
     /** Writes contents that no document can hold as JSON in several documents, and returns their number. */
@@ -328,6 +371,13 @@ public final class ConnectorDocumentWriter {
                     .build());
         }
         return parts;
+    }
+
+    /** Removes the listing of a wait, unless a resync has put a lost server's rejection in its place. */
+    public void unlistWaiting(DocumentId id) {
+        if (RejectedWrite.find(keys, head, id) == null) {
+            unlist(id);
+        }
     }
 
     /** Removes a rejection with its parts and the copy of its write. */

@@ -14,12 +14,16 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.change.ColumnValues;
 import io.ibid.postgres.change.Refusal;
+import io.ibid.postgres.change.RejectionBackup;
+import io.ibid.postgres.change.RejectionListing;
 import io.ibid.server.feed.Connector;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +62,14 @@ public record RejectedWrite(
             }
         }
         return ids;
+    }
+
+    /** Returns the {@link RejectionBackup#name} of each of these rejections that has a copy of its write. */
+    public static List<UUID> backupNames(ConnectorEntries keys, Image image, List<DocumentId> rejections) {
+        return rejections.stream()
+                .flatMap(id -> Stream.ofNullable(find(keys, image, id))
+                        .map(write -> RejectionBackup.nameOf(RejectionListing.sequenceOf(id), write.event)))
+                .toList();
     }
 
     public static boolean isListed(Image image, DocumentId rejection) {

@@ -109,7 +109,7 @@ public final class WriteNotes {
     }
 
     /** Returns an event's shares of a counter. If only some were rejected, the last one is corrected to give that sum. */
-    public static List<FieldWrite> sharesOf(ConnectorEvent event, Path counter, long rejected) {
+    private static List<FieldWrite> sharesOf(ConnectorEvent event, Path counter, long rejected) {
         List<FieldWrite> writes = event.writes().stream()
                 .filter(write -> write.share() != null && write.path().equals(counter))
                 .toList();

@@ -31,6 +31,7 @@ import io.ibid.postgres.waiting.RetryMarker;
 import io.ibid.postgres.waiting.WaitingWrites;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.ConnectorUndo;
+import io.ibid.server.feed.ConnectorUndo.Objection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -46,9 +47,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One connector's part in one undo. Confined to the undo's thread. */
 public final class PostgresUndo implements ConnectorUndo {
+    private static final Logger LOG = LoggerFactory.getLogger(PostgresUndo.class);
+
     private static final String REPEAT =
             "Repeat the undo when `ibid connectors show` reports streaming, or recover the rows from PostgreSQL's own backup.";
 
@@ -261,6 +266,10 @@ public final class PostgresUndo implements ConnectorUndo {
     public void removeRestoredRejections() {
         try {
             new Retries(session()).removeRestored();
+        } catch (SQLException e) {
+            LOG.warn(
+                    "The rejections whose writes an undo has restored stay listed until their retry: {}",
+                    SqlErrors.describe(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // a retry of such a rejection removes it too
         }

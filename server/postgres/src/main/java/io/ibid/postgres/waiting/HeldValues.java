@@ -1,7 +1,9 @@
 package io.ibid.postgres.waiting;
 
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.change.ColumnValues;
+import io.ibid.postgres.change.ConnectorEvents;
 import io.ibid.postgres.change.PendingChange;
 import io.ibid.postgres.change.Refusal;
 import io.ibid.postgres.change.RowChange;
@@ -12,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Stateless.
  */
 final class HeldValues {
-    /** @param column the collection and the column of a unique value, or null for a reference from any column */
+    /**
+     * @param column the collection and the column of a unique value, or null for a reference from any column
+     * @param value {@link ColumnValues#UNKNOWN} stands for each value of the column
+     */
     private record Need(@Nullable List<String> column, Value value) {}
 
     private HeldValues() {}
@@ -50,17 +56,19 @@ final class HeldValues {
                             .toList()
                     : List.of();
         }
-        // A refusal of several columns has the SQLSTATE of only one.
-        Value.Struct part = refusal.part();
-        if (!"23505".equals(refusal.sqlState())
-                && (part == null || ColumnValues.names(part).size() < 2)) {
-            return List.of();
-        }
         RowChange refused = new RowChange(
                 pending.change().table(), refusal.refusedOf(pending.change().event()));
+        // A refusal of several writes has the SQLSTATE of only one.
+        boolean hasSeveralWrites = refused.writtenColumns().size() > 1
+                && !refused.isInsert()
+                && (refusal.part() != null || refused.event().earliestHlc() < ConnectorEvents.timeOf(refused.event()));
+        if (!"23505".equals(refusal.sqlState()) && !hasSeveralWrites) {
+            return List.of();
+        }
         return refused.writtenColumns().stream()
                 .filter(column -> !ColumnValues.isNull(refused.newValue(column)))
-                .map(column -> unique(refused, column, refused.newValue(column)))
+                .flatMap(column -> Stream.of(refused.newValue(column), ColumnValues.UNKNOWN)
+                        .map(value -> unique(refused, column, value)))
                 .toList();
     }
 
@@ -68,13 +76,24 @@ final class HeldValues {
         List<Need> freed = new ArrayList<>();
         boolean isDeletion = write.event().after() == null;
         for (Column column : isDeletion ? write.table().columns() : write.writtenColumns()) {
-            freed.add(unique(write, column, write.oldValue(column)));
+            freed.add(unique(
+                    write,
+                    column,
+                    isUpdatedAfterInsert(write, column) ? ColumnValues.UNKNOWN : write.oldValue(column)));
             freed.add(new Need(null, write.oldValue(column)));
         }
         if (isDeletion) {
             ColumnValues.partsOf(write.event().key().id().value()).forEach(part -> freed.add(new Need(null, part)));
         }
         return freed;
+    }
+
+    /** A document that returns after a restore or an eviction looks like an insert, and does not show its row's old values. */
+    private static boolean isUpdatedAfterInsert(RowChange change, Column column) {
+        return change.isInsert()
+                && change.event().writes().stream()
+                        .anyMatch(write -> write.path().startsWith(Path.of(change.field(column)))
+                                && write.dot().hlc() > ConnectorEvents.timeOf(change.event()));
     }
 
     private static Need unique(RowChange change, Column column, Value value) {

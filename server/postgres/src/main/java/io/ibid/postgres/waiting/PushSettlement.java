@@ -120,7 +120,7 @@ public final class PushSettlement {
         heldFields.forEach((key, fields) -> documents.unset(key, List.copyOf(fields)));
         stored.values().forEach(documents::noteWaiting);
         undone.forEach(documents::noteUndone);
-        outdated.forEach(documents::unlist);
+        outdated.forEach(documents::unlistWaiting);
         listed.values().forEach(documents::list);
         rejections.forEach(documents::list);
         collisions.forEach(documents::storeCollision);

@@ -6,10 +6,13 @@ import io.ibid.postgres.change.CombinedChange;
 import io.ibid.postgres.change.ConnectorEvents;
 import io.ibid.postgres.change.PendingChange;
 import io.ibid.postgres.change.Refusal;
+import io.ibid.postgres.change.RejectionBackup;
+import io.ibid.postgres.change.RejectionListing;
 import io.ibid.postgres.change.RowChange;
 import io.ibid.postgres.change.WaitingWrite;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.Positions;
+import io.ibid.postgres.session.RejectionBackups;
 import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.waiting.WaitDecision.Allowance;
@@ -23,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -434,6 +438,27 @@ public final class WaitGate {
         refusals.forEach((change, refusal) -> outcomes.add(
                 new Positions.Unapplied(change.key(), new Positions.Outcome(change.sequence(), refusal, false))));
         session.positions().record(sql, from, outcomes);
+        List<RejectionBackup> backups = new ArrayList<>();
+        refusals.forEach((change, refusal) -> backupOf(change, refusal).ifPresent(backups::add));
+        new RejectionBackups(session.slot(), sql).add(backups);
+    }
+
+    /** Returns what the confirmation will list. The ledger covers no loss, so a push lists that again when it returns. */
+    private Optional<RejectionBackup> backupOf(PendingChange change, Refusal refusal) {
+        long sequence = change.sequence();
+        ConnectorEvent event = ConnectorEvent.decode(session.feed()
+                .read(image -> session.feed().event(image, change.sequence() - 1)));
+        RetryMarker marker = RetryMarker.of(event);
+        if (marker != null) {
+            sequence = marker.sequence();
+            event = Objects.requireNonNull(WaitingWrites.findPublished(session.feed(), sequence))
+                    .event();
+        }
+        Table table = change.change().table();
+        return event.origin() == ConnectorEvent.Origin.LOSS
+                ? Optional.empty()
+                : Optional.of(RejectionBackup.of(
+                        table, RejectionListing.of(sequence, table, refusal.refusedOf(event), refusal)));
     }
 
     /** Records the held events in the open transaction. */

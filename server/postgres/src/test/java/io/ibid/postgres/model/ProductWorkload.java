@@ -74,6 +74,7 @@ final class ProductWorkload implements ModelWorkload {
             String element = world.pick(elements);
             device.execute(update.formatted("array_delete(parts, '" + element + "')"));
             removals.put(element, row);
+            oracle.onElementRemoved(element);
         }
     }
 
@@ -180,7 +181,7 @@ final class ProductWorkload implements ModelWorkload {
     }
 
     /** Reads a list's stored map. An entry without a place is the move of an element that was removed. */
-    private static List<String> elementsOf(Value list) {
+    static List<String> elementsOf(Value list) {
         return list instanceof Value.Struct entries
                 ? IntStream.range(0, entries.size())
                         .filter(i -> entries.value(i) instanceof Value.Struct entry

@@ -109,7 +109,9 @@ final class RejectionOracle {
         assignments(rejection).forEach((column, value) -> losses.add(isLost(row, column, value, outcome)));
         if (losses.isEmpty()) {
             // It has a counter or a list, whose retry the workload checks.
-            return !isOfResync || oracle.mayPostgresHaveLost();
+            return !isOfResync
+                    || oracle.mayPostgresHaveLost()
+                    || isLostRemoval(rejection, outcome.rows().get(row));
         }
         if (!isOfResync
                 && Stream.of(world.schema().sold, world.schema().parts)
@@ -119,6 +121,19 @@ final class RejectionOracle {
         }
         // A retry would write each value over the row's.
         return isOfResync && outcome.rows().containsKey(row) ? !losses.contains(false) : losses.contains(true);
+    }
+
+    /** Whether the listed list lacks elements of the row, and only such as a device has removed. */
+    private boolean isLostRemoval(Value.Struct rejection, Value.Struct row) {
+        List<String> missing = new ArrayList<>(elementsIn(row));
+        missing.removeAll(elementsIn(rejection.get("values")));
+        return !missing.isEmpty() && missing.stream().allMatch(oracle::mayHideRemovalOf);
+    }
+
+    private List<String> elementsIn(Value fields) {
+        return world.schema().parts.valuesIn(fields).stream()
+                .flatMap(list -> ProductWorkload.elementsOf(list).stream())
+                .toList();
     }
 
     /** Of several writes of one value, the history cannot show which one has arrived. */

@@ -74,6 +74,7 @@ final class WriteOracle {
     /** The rows that a TRUNCATE has removed, although only one device writes to them. */
     private final Set<Row> removed = new HashSet<>();
 
+    private final Set<String> removedElements = new HashSet<>();
     private final Set<Row> retried = new HashSet<>();
 
     /** The rows that a mistake has updated or deleted. */
@@ -197,6 +198,15 @@ final class WriteOracle {
         rewritten.add(row);
     }
 
+    void onElementRemoved(String element) {
+        removedElements.add(element);
+    }
+
+    /** Whether a device has removed an element of a list that a restored backup may lack, so that no event shows it. */
+    boolean mayHideRemovalOf(String element) {
+        return restoredStep > 0 && removedElements.contains(element);
+    }
+
     void onRemoved(Row row) {
         removed.add(row);
     }
@@ -306,6 +316,7 @@ final class WriteOracle {
                             && !isAbandoned(write)
                             && !hasTimedOut(write, outcome)
                             && !isOutdatedSwap(write)
+                            && !isOutdatedMove(write)
                             && !isStale(write, outcome)
                             && !hasLostToRenewal(write, outcome)
                     ? "is valid, but was rejected"
@@ -416,6 +427,15 @@ final class WriteOracle {
                                 && other.column().name().equals("tag")
                                 && other.row().id() / ModelSchema.IDS_PER_OWNER
                                         == write.row().id() / ModelSchema.IDS_PER_OWNER);
+    }
+
+    /** A move waits with an invalid write of its row. Its device may move the row on meanwhile, and delete that parent. */
+    private boolean isOutdatedMove(Write write) {
+        return write.column().name().equals("list")
+                && write.value() instanceof Value.Int(long parent)
+                && isRemoved(new Row("lists", (int) parent))
+                && hasLaterWrite(write)
+                && writesTo(write.row()).anyMatch(other -> other.validity() == Validity.INVALID);
     }
 
     /** Whether the device has deleted the row after an invalid write, which is then listed without being divided. */

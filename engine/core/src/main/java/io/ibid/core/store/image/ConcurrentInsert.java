@@ -47,9 +47,23 @@ record ConcurrentInsert(Dot dot, Value.Struct values) {
                 brought = dot;
             }
         }
-        return brought == null || !keepsFirst
-                ? null
-                : new ConcurrentInsert(brought, values(now, dot -> !old.vv().covers(dot)));
+        return brought == null || !keepsFirst ? null : new ConcurrentInsert(brought, broughtValues(brought, old, now));
+    }
+
+    /** A merged value that only repeats the document's, as a lost connector's does, does not hide the insert's own. */
+    private static Value.Struct broughtValues(Dot insert, Document old, Document now) {
+        Value.Struct brought = values(now, dot -> !old.vv().covers(dot));
+        Map<Path, Value> hidden = new TreeMap<>();
+        for (int i = 0; i < now.slots().size(); i++) {
+            SlotKey key = now.slots().key(i);
+            Slot known = old.slots().get(key);
+            if (known != null
+                    && now.slots().slot(i).cell(insert) instanceof Cell.Register(Value own)
+                    && key.path().valueIn(brought).equals(valueOf(known, any -> true))) {
+                hidden.put(key.path(), own);
+            }
+        }
+        return Path.setAll(brought, hidden);
     }
 
     /** Returns the inserts that a merge brings together with a later, concurrent one. Each was its author's first. */
