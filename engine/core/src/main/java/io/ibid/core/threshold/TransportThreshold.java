@@ -40,8 +40,11 @@ public enum TransportThreshold implements Threshold {
     LINK_FRAME_BYTES(Range.limit(1 << 20)),
     /** Bytes that wait to be sent on one link; beyond it the link is cut, because the remote peer does not read. */
     LINK_SEND_QUEUE_BYTES(Range.limit(16 << 20)),
-    /** Received bytes that the loop has not processed yet; beyond it the link stops reading. */
-    LINK_RECEIVE_QUEUE_BYTES(Range.tunable(4 << 20, 1, 4_096)),
+    /**
+     * Received bytes that wait for the loop; beyond it the link stops reading. Every later task of the loop, such as
+     * the completion of a local write, waits until they are decoded.
+     */
+    LINK_RECEIVE_QUEUE_BYTES(Range.tunable(32 << 10, 1, 4_096)),
     /** Bytes of queued frames that are gathered into one write. */
     LINK_WRITE_BATCH_BYTES(Range.tunable(64 << 10, 1, 1_024)),
     /** Size of the pieces in which a message crosses a carrier that delivers only whole pieces, such as a WebSocket. */

@@ -62,6 +62,9 @@ final class WireLink implements Link {
     /** A frame of this size is part of a transfer. Keepalives are smaller, so an idle link lets a phone sleep. */
     private static final int TRANSFER_FRAME_BYTES = 1_024;
 
+    /** Only the loop's own thread decodes a frame of this size, because a borrower may hold the write lock. */
+    private static final int BULK_FRAME_BYTES = 8 << 10;
+
     private final Wire wire;
     private final boolean dialler;
     private final String remoteAddress;
@@ -433,12 +436,18 @@ final class WireLink implements Link {
         }
     }
 
-    private void deliver(byte[] frame) throws InterruptedException {
+    private void deliver(byte[] frame) throws IOException, InterruptedException {
         reportTransfer(frame);
         int permits = Math.min(frame.length, LINK_RECEIVE_QUEUE_BYTES.intValue());
         LINK_RECEIVE_QUEUE_BYTES.observe(undelivered.availablePermits() < permits);
-        undelivered.acquire(permits);
-        boolean mayBorrow = dialler || (frame.length < TRANSFER_FRAME_BYTES && Threads.isPlainThread());
+        while (!undelivered.tryAcquire(permits, 1, TimeUnit.SECONDS)) {
+            if (wire.isClosed()) { // a loop that has ended never takes the earlier frames
+                throw new IOException("the link was closed while a frame waited for the loop");
+            }
+        }
+        boolean mayBorrow = dialler
+                ? frame.length < BULK_FRAME_BYTES
+                : frame.length < TRANSFER_FRAME_BYTES && Threads.isPlainThread();
         run(mayBorrow ? soon : loop, () -> {
             undelivered.release(permits);
             endWait();
