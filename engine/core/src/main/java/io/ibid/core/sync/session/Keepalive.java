@@ -40,8 +40,8 @@ final class Keepalive {
         FOLLOWER
     }
 
-    private static final int LEADS_PER_INTERVAL = 20;
-    private static final int SLOTS_PER_LEAD = 4;
+    /** A crowded peer checks its links at the starts of these slots, unless a timeout ends sooner. */
+    private static final int SLOTS_PER_INTERVAL = 20;
 
     private final Link link;
     private long handshakeStartMs;
@@ -172,9 +172,11 @@ final class Keepalive {
         if (SyncThreshold.KEEPALIVE_TIMEOUT_MS.isReachedBy(toStandard(silentMs - stretchMs))) {
             return Dead.after(silentMs);
         }
-        // A peer that only receives must ping too: on a slow link, the remote peer's PING queues behind its changes.
-        long leadMs = isCrowded ? scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) / LEADS_PER_INTERVAL : 0;
+        long slotMs = isCrowded ? scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) / SLOTS_PER_INTERVAL : 0;
+        // A probe may leave one slot after it is due, and must still be one slot ahead of the remote peer's.
+        long leadMs = 2 * slotMs;
         long intervalMs = scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) + stretchMs - leadMs;
+        // A peer that only receives must ping too: on a slow link, the remote peer's PING queues behind its changes.
         boolean needsPing = (hasHello || isInsideFrame)
                 && SyncThreshold.KEEPALIVE_INTERVAL_MS.isReachedBy(
                         toStandard(Math.max(silentMs, nowMs - lastSentMs) + leadMs - stretchMs))
@@ -182,11 +184,12 @@ final class Keepalive {
         if (needsPing) {
             lastPingMs = nowMs;
         }
-        long nextCheckMs = silentMs < intervalMs
-                ? intervalMs - silentMs
-                : Math.min(intervalMs, scaled(SyncThreshold.KEEPALIVE_TIMEOUT_MS) + stretchMs - silentMs);
-        long slotMs = Math.max(1, leadMs / SLOTS_PER_LEAD);
-        return new Alive(needsPing, Math.ceilDiv(nowMs + Math.max(nextCheckMs, 1), slotMs) * slotMs - nowMs);
+
+        long untilProbeMs = silentMs < intervalMs ? intervalMs - silentMs : intervalMs;
+        long untilDeadMs = scaled(SyncThreshold.KEEPALIVE_TIMEOUT_MS) + stretchMs - silentMs;
+        long latestMs = Math.max(1, Math.min(untilProbeMs + slotMs, untilDeadMs));
+        long untilSlotMs = latestMs - Math.floorMod(nowMs + latestMs, Math.max(1, slotMs));
+        return new Alive(needsPing, untilSlotMs > 0 ? untilSlotMs : latestMs);
     }
 
     /** A link becomes idle when all that was sent is answered, and only PINGs have crossed it between two checks. */
