@@ -25,6 +25,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.server.tls.CertificateSource;
 import io.ibid.server.tls.HandshakeQueue;
 import io.ibid.server.tls.ListenerTls;
+import io.ibid.server.tls.TlsHandshakeTimeout;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -104,10 +105,10 @@ public final class HttpEndpoint implements AutoCloseable {
                 // Otherwise the web server finds HTTP a second time and chooses between the two protocols by the first
                 // line. It then closes the connection of a client that speaks neither, without a response.
                 .protocolsDiscoverServices(false)
-                .addConnectionSelector(Http1ConnectionSelector.builder()
+                .addConnectionSelector(TlsHandshakeTimeout.cancelledBy(Http1ConnectionSelector.builder()
                         .config(http)
                         .addUpgrader(new AnyOriginUpgrader())
-                        .build())
+                        .build()))
                 .addProtocol(WsConfig.create())
                 .directHandlers(PlainErrors.handlers(readTimeout, limits))
                 .addRouting(HttpRouting.builder().addFilter(readTimeout).any(requests))

@@ -50,12 +50,11 @@ final class AcceptingSocketFactory extends SSLSocketFactory {
     public Socket createSocket(Socket plain, @Nullable InputStream consumed, boolean autoClose) throws IOException {
         awaitFirstByte(plain);
         awaitAdmission();
-        Watchdog timeout = new Watchdog(HTTPS_HANDSHAKE_MS, () -> close(plain));
+        TlsHandshakeTimeout.start(() -> close(plain));
         SSLSocket secured = (SSLSocket)
                 current().createSocket(plain, new ByteArrayInputStream(new byte[] {HANDSHAKE_RECORD}), true);
         secured.setEnabledProtocols(PROTOCOLS);
         secured.setNeedClientAuth(certificates.requiresClientCertificate());
-        secured.addHandshakeCompletedListener(completed -> timeout.close());
         return secured;
     }
 

@@ -1,6 +1,7 @@
 package io.ibid.server.tls;
 
 import static io.ibid.server.threshold.ListenerThreshold.HTTPS_HANDSHAKE_MS;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,6 +26,8 @@ import io.ibid.server.RealServer;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -69,11 +72,15 @@ public class TlsTest {
         return issued.chain().getFirst();
     }
 
-    private static Certificate presented(RealServer server, CertificateAuthority authority) throws Exception {
-        try (SSLSocket socket = (SSLSocket) TrustedCertificates.trusting(List.of(authority.certificate()))
+    private static SSLSocket connect(RealServer server, CertificateAuthority authority) throws Exception {
+        return (SSLSocket) TrustedCertificates.trusting(List.of(authority.certificate()))
                 .context()
                 .getSocketFactory()
-                .createSocket("127.0.0.1", server.http.port())) {
+                .createSocket("127.0.0.1", server.http.port());
+    }
+
+    private static Certificate presented(RealServer server, CertificateAuthority authority) throws Exception {
+        try (SSLSocket socket = connect(server, authority)) {
             socket.startHandshake();
             return socket.getSession().getPeerCertificates()[0];
         }
@@ -234,6 +241,27 @@ public class TlsTest {
                 assertThat(halfway.send("\u0016\u0003\u0001").awaitClose()).doesNotContain("HTTP");
                 assertThat(silent.awaitClose()).isEmpty();
             }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_completed_handshake_has_no_timeout_even_before_the_first_request(@TempDir Path folder) throws Exception {
+        try (RealServer server =
+                        new RealServer(folder, options -> options.tls(new TlsChoice.FromOwnAuthority(List.of())));
+                SSLSocket secured = connect(server, authority(folder.resolve("demo")))) {
+            secured.startHandshake();
+            try (Socket later = new Socket(InetAddress.getLoopbackAddress(), server.http.port())) {
+                assertThat(later.getInputStream().read())
+                        .as("its timeout has expired")
+                        .isNegative();
+            }
+
+            secured.getOutputStream().write("GET /health HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(US_ASCII));
+
+            assertThat(secured.getInputStream().readNBytes(12))
+                    .asString(US_ASCII)
+                    .isEqualTo("HTTP/1.1 200");
         }
     }
 
