@@ -44,16 +44,22 @@ public final class RoundedNumbers {
                 nameStart = textStart;
                 nameEnd = textEnd;
             } else if (first == '-' || (first >= '0' && first <= '9')) {
-                while (at < json.length && "0123456789.eE+-".indexOf(json[at]) >= 0) {
-                    at++;
+                boolean hasExponent = false;
+                for (; at < json.length && isPartOfNumber(json[at]); at++) {
+                    hasExponent |= json[at] == 'e' || json[at] == 'E';
                 }
-                if (isRounded(new String(json, start, at - start, UTF_8))) {
+                boolean mayBeRounded = hasExponent || at - start > EXACT_CHARS_MAX;
+                if (mayBeRounded && isRounded(new String(json, start, at - start, UTF_8))) {
                     String name = new String(json, nameStart, Math.min(nameEnd - nameStart, NAME_BYTES_SHOWN), UTF_8);
                     return warning(name.isEmpty() ? "a number" : "a number in the field " + name);
                 }
             }
         }
         return null;
+    }
+
+    private static boolean isPartOfNumber(byte next) {
+        return (next >= '0' && next <= '9') || next == '.' || next == 'e' || next == 'E' || next == '+' || next == '-';
     }
 
     /** Returns whether a decimal number is neither an integer of 64 bits nor has all its digits in the nearest float. */

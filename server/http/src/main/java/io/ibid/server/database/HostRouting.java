@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HostRouting {
     private static final Pattern DOMAIN = Pattern.compile("(?![0-9.]+$)[a-z0-9_-]+(\\.[a-z0-9_-]+)*");
-    private static final Pattern IPV4 = Pattern.compile("[0-9.]*");
 
     private static final int OWN_LABELS_MAX = 256;
 
@@ -127,7 +126,7 @@ public final class HostRouting {
         }
         String name = normalize(before(':', host));
         if (domains.isEmpty()) {
-            return name.equals("localhost") || IPV4.matcher(name).matches() ? null : before('.', name);
+            return name.equals("localhost") || isIpv4(name) ? null : before('.', name);
         }
         for (String domain : domains) {
             if (name.equals(domain)) {
@@ -138,6 +137,16 @@ public final class HostRouting {
             }
         }
         return null;
+    }
+
+    private static boolean isIpv4(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            char next = name.charAt(i);
+            if (next != '.' && (next < '0' || next > '9')) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static String before(char separator, String text) {
