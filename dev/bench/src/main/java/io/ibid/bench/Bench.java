@@ -174,6 +174,7 @@ public final class Bench {
         List<Benchmark> postgres = PostgresBenchmarks.all(divisor);
         return List.of(
                 Step.unwarmed(find(ColdBenchmarks.all(divisor), "cold/first-100k"), FEW_ROUNDS),
+                Step.unwarmed(find(ColdBenchmarks.all(divisor), "cold/write-wait"), FEW_ROUNDS),
                 Step.warmed(QueryBenchmarks.together(100_000 / divisor, queries), SHORT_WARM_UP),
                 Step.warmed(find("schema/insert-100"), SHORT_WARM_UP),
                 Step.warmed(find("schema/insert-1"), SHORT_WARM_UP),
@@ -187,7 +188,8 @@ public final class Bench {
                 Step.warmed(find("server/reads"), Settings.WARM_UP),
                 Step.warmed(find("server/writes"), Settings.WARM_UP),
                 Step.warmed(find("server/archive"), Settings.WARM_UP),
-                Step.unwarmed(ServerBenchmarks.idleDevices("server/idle-1000", 1_000 / divisor), 1),
+                Step.unwarmed(ServerBenchmarks.devicesOfColdServer(divisor), 1),
+                Step.unwarmed(ServerBenchmarks.devicesOfWarmServer(divisor), 1),
                 Step.warmed(find(postgres, "postgres/pull"), SHORT_WARM_UP),
                 Step.warmed(find(postgres, "postgres/push"), SHORT_WARM_UP),
                 Step.unwarmed(find(postgres, "postgres/latency"), Settings.ROUNDS_MIN),

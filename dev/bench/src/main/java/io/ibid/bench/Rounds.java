@@ -39,6 +39,12 @@ public final class Rounds {
     private static final long STRETCH_NS = 2_000_000_000L;
     private static final int STRETCHES_MAX = 10;
 
+    /** The compilers of a server under load share the processors with the threads of all its clients. */
+    private static final int SERVER_STRETCHES_MAX = 45;
+
+    /** How many of the first sides continue until the compilers are idle, and for how long at most. */
+    private record Compiling(int sides, int stretchesMax) {}
+
     private final double[][] valuesBySide;
 
     private Rounds(double[][] valuesBySide) {
@@ -65,7 +71,18 @@ public final class Rounds {
                 slices,
                 better,
                 sides,
-                settings.stores().size(),
+                new Compiling(settings.stores().size(), STRETCHES_MAX),
+                settings.warmUp().toNanos());
+    }
+
+    /** Like {@link #take} for rates, where the first two sides are servers in this JVM, so both need compiling. */
+    public static Rounds takeOnServers(Settings settings, List<Side> sides) throws IOException, InterruptedException {
+        return take(
+                settings.rounds(),
+                1,
+                Better.HIGHER,
+                sides,
+                new Compiling(2, SERVER_STRETCHES_MAX),
                 settings.warmUp().toNanos());
     }
 
@@ -78,10 +95,11 @@ public final class Rounds {
 
     static Rounds take(int rounds, int slices, Better better, List<Side> sides, long warmUpNs)
             throws IOException, InterruptedException {
-        return take(rounds, slices, better, sides, 1, warmUpNs);
+        return take(rounds, slices, better, sides, new Compiling(1, STRETCHES_MAX), warmUpNs);
     }
 
-    private static Rounds take(int rounds, int slices, Better better, List<Side> sides, int ownSides, long warmUpNs)
+    private static Rounds take(
+            int rounds, int slices, Better better, List<Side> sides, Compiling compiling, long warmUpNs)
             throws IOException, InterruptedException {
         int slice = 0;
         long warmUntil = System.nanoTime() + warmUpNs;
@@ -93,7 +111,7 @@ public final class Rounds {
             slice += slices;
         }
         if (warmUpNs > 0) {
-            slice = awaitCompilers(slice, sides.subList(0, ownSides));
+            slice = awaitCompilers(slice, sides.subList(0, compiling.sides()), compiling.stretchesMax());
         }
         double[][] values = new double[sides.size()][rounds];
         for (int round = 0; round < rounds; round++) {
@@ -108,11 +126,12 @@ public final class Rounds {
     }
 
     /** Returns the next slice. */
-    private static int awaitCompilers(int firstSlice, List<Side> ours) throws IOException, InterruptedException {
+    private static int awaitCompilers(int firstSlice, List<Side> ours, int stretchesMax)
+            throws IOException, InterruptedException {
         CompilationMXBean compilers = ManagementFactory.getCompilationMXBean();
         int slice = firstSlice;
         boolean isAtRest = false;
-        for (int stretch = 0; stretch < STRETCHES_MAX && !isAtRest; stretch++) {
+        for (int stretch = 0; stretch < stretchesMax && !isAtRest; stretch++) {
             long begun = System.nanoTime();
             long compiledMs = compilers.getTotalCompilationTime();
             while (System.nanoTime() - begun < STRETCH_NS) {

@@ -20,6 +20,7 @@ public final class ColdBenchmarks {
                 new CachedSyncBenchmark("cold/cached-10k", 10_000 / divisor),
                 FirstSyncBenchmark.withDefaultHeap("cold/first-100k", 100_000 / divisor),
                 FirstSyncBenchmark.withSmallHeap("cold/small-heap", 100_000 / divisor),
+                new WriteWaitBenchmark("cold/write-wait", 100_000 / divisor),
                 new UpdateBenchmark("cold/update", 10_000 / divisor, 300 / divisor),
                 new MemoryBenchmark("cold/memory", 100_000 / divisor),
                 new GrowthBenchmark("cold/growth", 10_000 / divisor),

@@ -21,7 +21,6 @@ record FirstSyncBenchmark(String name, int documents, double memoryGoalMib, List
 
     private static final double SMALL_HEAP_GOAL_MIB = 150e6 / (1 << 20);
     private static final double WRITTEN_GOAL = 3;
-    private static final double WRITE_GOAL_MS = 50;
 
     static FirstSyncBenchmark withDefaultHeap(String name, int documents) {
         return new FirstSyncBenchmark(name, documents, DEFAULT_HEAP_GOAL_MIB, List.of());
@@ -61,7 +60,7 @@ record FirstSyncBenchmark(String name, int documents, double memoryGoalMib, List
         lines.addAll(cpuMs.lines(null));
         lines.addAll(written.bounded(WRITTEN_GOAL));
         lines.addAll(residentMib.bounded(memoryGoalMib));
-        lines.addAll(longestWriteMs(senders).bounded(WRITE_GOAL_MS));
+        lines.addAll(longestWriteMs(senders).bounded(WriteWaitBenchmark.GOAL_MS));
         return lines;
     }
 

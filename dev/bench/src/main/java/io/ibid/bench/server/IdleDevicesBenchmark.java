@@ -15,8 +15,10 @@ import java.util.List;
  * its processor time for their keepalives, and the rate at which they connected. Their handshakes share the cores with
  * the server, so its processor time for a connection is reported too. Measured once, regardless of the number of
  * rounds.
+ *
+ * @param earlierFleets how many other fleets of this size connect and leave first, so that the server's code is compiled
  */
-record IdleDevicesBenchmark(String name, int devices, Duration idle) implements Benchmark {
+record IdleDevicesBenchmark(String name, int devices, int earlierFleets, Duration idle) implements Benchmark {
     private static final double GOAL_KB = 40;
 
     /** These connect before the baseline is taken, so that what the server allocates once does not count. */
@@ -27,6 +29,7 @@ record IdleDevicesBenchmark(String name, int devices, Duration idle) implements 
         Fleet.requireFileLimit(devices);
         try (ServerProcess server = new ServerProcess(settings.folder(), true, Filter.CONDITION);
                 Fleet fleet = new Fleet()) {
+            warmUp(server);
             fleet.connect(server, Fleet.logIn(server, BASELINE_DEVICES), ServerProcess.STORES);
             long baselineBytes = server.read(Gauge.LIVE_BYTES);
 
@@ -41,7 +44,7 @@ record IdleDevicesBenchmark(String name, int devices, Duration idle) implements 
             double busyPercent = busyPercent(server);
             double kilobytes = (server.read(Gauge.LIVE_BYTES) - baselineBytes) / 1e3 / devices;
             fleet.requireAllConnected(server);
-            return List.of(
+            List<Measurement> lines = List.of(
                     Figure.of(name, "goal", List.of(kilobytes), GOAL_KB, "KB/device", Better.LOWER, GOAL_KB),
                     Figure.of(name + "-cpu", "one-core", List.of(busyPercent), 100, "%", Better.LOWER, null),
                     Figure.of(
@@ -60,6 +63,17 @@ record IdleDevicesBenchmark(String name, int devices, Duration idle) implements 
                             "ms/device",
                             Better.LOWER,
                             null));
+            // The server frees memory of the earlier fleets after the baseline, which spoils the first figure.
+            return earlierFleets == 0 ? lines : lines.subList(1, lines.size());
+        }
+    }
+
+    private void warmUp(ServerProcess server) throws IOException, InterruptedException {
+        for (int i = 0; i < earlierFleets; i++) {
+            try (Fleet earlier = new Fleet()) {
+                earlier.connect(server, Fleet.logIn(server, devices), ServerProcess.STORES);
+                earlier.disconnectFrom(server);
+            }
         }
     }
 

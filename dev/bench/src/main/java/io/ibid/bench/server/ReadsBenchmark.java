@@ -36,7 +36,7 @@ record ReadsBenchmark(String name, int documents, Duration turn) implements Benc
             try (BareHelidon helidon = new BareHelidon(responseTo(bodies.getFirst(), server), ignored -> {})) {
                 Load ibid = Load.overHttp(turn, server.port(), body, ONE_ITEM);
                 Load bare = Load.overHttp(turn, helidon.port(), body, ONE_ITEM);
-                Rounds rounds = Rounds.take(settings, 1, Better.HIGHER, List.of(ibid, bare));
+                Rounds rounds = Rounds.takeOnServers(settings, List.of(ibid, bare));
                 List<Measurement> lines = new ArrayList<>();
                 lines.add(rounds.compare(name, "helidon", 1, "requests/s", Better.HIGHER, GOAL));
                 lines.addAll(ibid.latencyBeside(bare, name, "helidon", settings.rounds()));

@@ -13,11 +13,18 @@ public final class ServerBenchmarks {
     /** Four keepalive intervals. A session frees its dictionaries at the first keepalive after ten idle seconds. */
     private static final Duration IDLE = Duration.ofSeconds(16);
 
+    private static final int WARM_UP_FLEETS = 10;
+
     private ServerBenchmarks() {}
 
-    /** Like {@code server/idle-devices}, with fewer devices. */
-    public static Benchmark idleDevices(String name, int devices) {
-        return new IdleDevicesBenchmark(name, devices, IDLE);
+    /** Returns 1,000 devices, divided for tests, at a server that has just started. */
+    public static Benchmark devicesOfColdServer(int divisor) {
+        return new IdleDevicesBenchmark("server/idle-1000", 1_000 / divisor, 0, IDLE);
+    }
+
+    /** Returns the same devices at a server that has served others before. */
+    public static Benchmark devicesOfWarmServer(int divisor) {
+        return new IdleDevicesBenchmark("server/warm-1000", 1_000 / divisor, WARM_UP_FLEETS, IDLE);
     }
 
     /** @param divisor divides the large sizes, for tests */
@@ -34,7 +41,9 @@ public final class ServerBenchmarks {
                 new ArchiveBenchmark("server/archive", TURN.multipliedBy(3)),
                 new NeighbourBenchmark("server/neighbour", 1_024, true, Duration.ofSeconds(2)),
                 new FloodBenchmark("server/flood", 4, 256, Duration.ofSeconds(1)),
-                new IdleDevicesBenchmark("server/idle-devices", 10_000, IDLE),
+                devicesOfColdServer(1),
+                devicesOfWarmServer(1),
+                new IdleDevicesBenchmark("server/idle-devices", 10_000, 0, IDLE),
                 new UnconcernedBenchmark("fanout/unconcerned", Filter.CONDITION, 30, 300, 10_000, KEEPALIVE),
                 new UnconcernedBenchmark("fanout/unpermitted", Filter.PERMISSIONS, 30, 300, 10_000, KEEPALIVE),
                 new BroadcastBenchmark("fanout/all", 1_000, 100),

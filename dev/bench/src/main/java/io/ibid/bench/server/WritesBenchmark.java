@@ -38,12 +38,12 @@ public record WritesBenchmark(String name, Duration turn) implements Benchmark {
                     new Load(turn, () -> number -> log.append(body.apply(number).getBytes(StandardCharsets.UTF_8)));
             Load rawOverHttp = Load.overHttp(turn, helidon.port(), body, ONE_ID);
             long syncsBefore = server.database().syncs();
-            Rounds rounds = Rounds.take(settings, 1, Better.HIGHER, List.of(ibid, raw, rawOverHttp));
+            Rounds rounds = Rounds.takeOnServers(settings, List.of(ibid, rawOverHttp, raw));
             requireDurable(
                     ibid.requests(), server.count("orders"), server.database().syncs() - syncsBefore);
             List<Measurement> lines = new ArrayList<>();
-            lines.add(rounds.compare(name, "helidon+group-commit", 2, "requests/s", Better.HIGHER, GOAL));
-            lines.add(rounds.compare(name, "group-commit", 1, "requests/s", Better.HIGHER, null));
+            lines.add(rounds.compare(name, "helidon+group-commit", 1, "requests/s", Better.HIGHER, GOAL));
+            lines.add(rounds.compare(name, "group-commit", 2, "requests/s", Better.HIGHER, null));
             lines.addAll(ibid.latencyBeside(rawOverHttp, name, "helidon+group-commit", settings.rounds()));
             return lines;
         }

@@ -28,6 +28,7 @@ final class ColdBenchmarksTest {
                         "cold/cached-10k",
                         "cold/first-100k",
                         "cold/small-heap",
+                        "cold/write-wait",
                         "cold/update",
                         "cold/memory",
                         "cold/growth",

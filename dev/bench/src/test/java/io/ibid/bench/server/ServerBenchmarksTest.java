@@ -32,6 +32,8 @@ final class ServerBenchmarksTest {
                         "server/archive",
                         "server/neighbour",
                         "server/flood",
+                        "server/idle-1000",
+                        "server/warm-1000",
                         "server/idle-devices",
                         "fanout/unconcerned",
                         "fanout/unpermitted",
@@ -110,7 +112,7 @@ final class ServerBenchmarksTest {
     @Tag("long")
     void light_devices_log_in_and_sync_with_a_real_server() throws IOException, InterruptedException {
         List<Measurement> lines =
-                new IdleDevicesBenchmark("idle", 20, Duration.ofMillis(100)).run(Settings.trial(folder));
+                new IdleDevicesBenchmark("idle", 20, 0, Duration.ofMillis(100)).run(Settings.trial(folder));
 
         assertThat(lines)
                 .extracting(Measurement::bench)
