@@ -95,9 +95,18 @@ public record RunOptions(
                 : RunPlan.ofStorm(seed, peers, ablation);
     }
 
-    /** Anti-entropy runs every few seconds in a fifth of the runs. */
+    /**
+     * Anti-entropy runs every few seconds in a fifth of the runs. In a quarter, lanes list their changes by id at the
+     * first chance, which needs several tiny thresholds together.
+     */
     private static Tuning tuning(long seed) {
         Tuning tiny = Tuning.tiny(seed);
+        if (seed % 4 == 1) {
+            tiny = tiny.with(SyncThreshold.FOREIGN_CHANGES, 1)
+                    .with(SyncThreshold.RECENT_CHANGES, 1)
+                    .with(SyncThreshold.BACKLOG_STEP_DOCUMENTS, 1)
+                    .with(SyncThreshold.SHORTLIST_DOCUMENTS, 1 + Math.floorMod(seed, 3));
+        }
         return seed % 5 == 0
                 ? tiny.with(SyncThreshold.ANTI_ENTROPY_INTERVAL_MS, 2_400)
                         .with(SyncThreshold.ANTI_ENTROPY_PAUSE_MS, 3_000)

@@ -61,7 +61,7 @@ class LagTest {
         assertThat(lag(server, till)).isEqualTo(Value.of(1));
 
         try (Tuning.Scope scope =
-                Tuning.production().with(SyncThreshold.LAG_DOCUMENTS, 2).install()) {
+                Tuning.production().with(SyncThreshold.LAG_DOCUMENTS, 1).install()) {
             assertThat(lag(server, till))
                     .as("a count that stopped early claims nothing")
                     .isEqualTo(Value.MISSING);

@@ -81,6 +81,10 @@ class SyncThresholdTest extends SessionFixture {
                 production,
                 () -> new NarrowedScanTest()
                         .a_first_sync_reads_only_what_it_sends_and_keeps_the_tombstones("_id = 'o3'"));
+        under(
+                production,
+                () -> new ReturnCostTest()
+                        .random_absences_end_with_the_versions_of_the_server(ReturnCostTest.ShopFilter.RULE));
         under(production, new FanoutTest()::a_very_large_fleet_is_probed_less_often_and_a_dead_link_is_still_noticed);
         under(
                 production,

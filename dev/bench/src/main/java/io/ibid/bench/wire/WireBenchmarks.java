@@ -15,6 +15,7 @@ public final class WireBenchmarks {
                 new OneFieldBenchmark("wire/one-field", 20),
                 new PastWritersBenchmark("wire/past-writers", 1_000),
                 new ReturnBenchmark("wire/return", 20_000),
+                new ForeignChangesBenchmark("wire/foreign-changes", 100_000),
                 new ScanBenchmark("wire/scan", 50_000),
                 new EqualSetsBenchmark("wire/equal-sets", 100_000, 0),
                 new EqualSetsBenchmark("wire/differences", 20_000, 100),

@@ -29,6 +29,7 @@ class WireBenchmarksTest {
                         "wire/one-field",
                         "wire/past-writers",
                         "wire/return",
+                        "wire/foreign-changes",
                         "wire/scan",
                         "wire/equal-sets",
                         "wire/differences",
@@ -49,6 +50,14 @@ class WireBenchmarksTest {
     @Tag("long")
     void a_return_is_timed_for_each_change() throws Exception {
         assertThat(value(new ReturnBenchmark("wire/test", 1_000))).isPositive();
+    }
+
+    @Test
+    @Tag("long")
+    void a_return_is_compared_with_a_first_sync() throws Exception {
+        List<Measurement> lines = new ForeignChangesBenchmark("wire/test", 3_000).run(settings());
+        assertThat(lines).extracting(Measurement::unit).containsExactly("ms", "records");
+        assertThat(lines.getLast().value()).isBetween(5.0, 100.0);
     }
 
     @Test

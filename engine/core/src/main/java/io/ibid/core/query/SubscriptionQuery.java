@@ -400,6 +400,11 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
         }
     }
 
+    /** Returns whether the condition reads more than the id, so that a document can enter and leave the query. */
+    public boolean readsFields() {
+        return read.whole() || !read.paths().stream().allMatch(FieldUse::isOfId);
+    }
+
     /** Returns the top-level fields that the condition reads, without {@code _id}. */
     public SortedSet<String> fields() {
         SortedSet<String> fields = new TreeSet<>();

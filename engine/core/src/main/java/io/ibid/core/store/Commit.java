@@ -120,6 +120,11 @@ public final class Commit implements AutoCloseable {
         return touched != null ? touched : this::readBack;
     }
 
+    /** Returns the number of changed documents, but at most {@code max}, which a large commit counts as. */
+    public int touchedUpTo(int max) {
+        return touched == null ? max : Math.min(max, touched.size());
+    }
+
     /** Whether so many documents were touched that {@link #touched} reads them from the change index. */
     public boolean isLarge() {
         return touched == null;

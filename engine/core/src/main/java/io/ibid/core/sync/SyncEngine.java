@@ -26,7 +26,9 @@ import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.connection.ReconnectBackoff;
 import io.ibid.core.sync.connection.SessionRegistry;
 import io.ibid.core.sync.connection.SessionRegistry.Pause;
+import io.ibid.core.sync.context.ListingQueue;
 import io.ibid.core.sync.context.RecentChanges;
+import io.ibid.core.sync.context.ScanTurns;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.Access;
@@ -73,6 +75,7 @@ public final class SyncEngine {
     private final ReceiverRegistry receivers;
     private final SessionRegistry sessions;
     private final SyncStatus status;
+    private final TombstoneIndexer tombstoneIndexer;
     private Runnable interestListener = () -> {};
 
     /** The subscribed collections of which this peer's login may read nothing. A warning was logged once for each. */
@@ -123,9 +126,12 @@ public final class SyncEngine {
                     new RecentChanges(),
                     new QueryCache(),
                     new ShortlistQuota(),
+                    new ListingQueue(env.timers()),
+                    new ScanTurns(env.timers()),
                     this::onStatusChanged);
         }
         this.sessions = new SessionRegistry(host, receivers, setWatcher);
+        this.tombstoneIndexer = new TombstoneIndexer(host);
         this.status = new SyncStatus(host, sessions, statements);
     }
 
@@ -350,6 +356,7 @@ public final class SyncEngine {
         host.peers().onCommit(commit);
         status.scheduleRefresh();
         sessions.dispatcher().onCommit(commit);
+        tombstoneIndexer.onCommit(commit);
     }
 
     /** Ends all sessions, because a failed read may have made any of them miss a commit or its next step. */

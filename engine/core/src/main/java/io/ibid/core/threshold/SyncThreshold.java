@@ -180,6 +180,10 @@ public enum SyncThreshold implements Threshold {
      * collection.
      */
     SHORTLIST_DOCUMENTS(Range.tunable(32_768, 1, 16)),
+    /** Changes that a lane passes without sending them, before it has the rest listed by id off the loop. */
+    FOREIGN_CHANGES(Range.tunable(8, 1, 1)),
+    /** Such listings that run at the same time. */
+    CONCURRENT_LISTINGS(Range.tunable(2, 1, 1)),
     /** Documents of a lane's collections beyond which a backfill from nothing runs in id order. */
     ID_ORDER_DOCUMENTS(Range.tunable(1_000, 0, 1)),
     /**

@@ -82,6 +82,8 @@ public enum Cause {
     SET_EXCEEDS_CREDENTIAL(SetLimit.CREDENTIAL.remedy()),
     SET_VALUES_SKIPPED(SetLimit.SKIPPED.remedy()),
     MISSING_INDEX("Create the index."),
+    RETURN_SCANS(
+            "Put the tenant into the id, such as _id.shop, and index that field. Compare it with = or IN in the read rules, or in every subscription to the collection."),
     UNDELIVERED_WORK(
             "Its author must be logged in and have the permission to write it. Otherwise give it up with DELETE FROM system:undelivered."),
     CONNECTOR_HALTED("Run ibid connectors show for the cause, and then ibid connectors resync."),

@@ -13,6 +13,7 @@ import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.status.SyncFacts;
@@ -140,6 +141,9 @@ public final class SyncDiagnosis implements SystemCollection {
                             DiscoveryCheck.findings(facts),
                             RadioCheck.findings(facts),
                             DataCheck.findings(facts),
+                            ReturnCheck.findings(
+                                    isServer ? database.sync().status().recipients() : List.of(),
+                                    snapshot.source(ReadSettings.SHOWN)),
                             UndeliveredCheck.findings(database, snapshot),
                             manyWriters(snapshot),
                             AttachmentCheck.findings(database, isServer),

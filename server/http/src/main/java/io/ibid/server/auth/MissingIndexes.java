@@ -8,13 +8,11 @@ import io.ibid.core.query.ColumnQuery;
 import io.ibid.core.query.Criterion;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Source;
-import io.ibid.core.query.syntax.Notation;
-import io.ibid.core.query.syntax.TokenKind;
 import io.ibid.core.store.read.IdLookup;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
-import io.ibid.runtime.diagnosis.Cause;
 import io.ibid.runtime.diagnosis.Finding;
+import io.ibid.runtime.diagnosis.IndexFinding;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -22,8 +20,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Names the indexes that the rules and sets of logins lack in one snapshot. Confined to one thread. */
 final class MissingIndexes {
@@ -117,36 +113,6 @@ final class MissingIndexes {
     }
 
     private Finding finding(String collection, Path field) {
-        String message = "Permissions select the documents of " + collection + " by " + field
-                + ", which has no index, so the server scans the collection.";
-        String keys = field.keys().stream().map(MissingIndexes::identifier).collect(Collectors.joining("."));
-        String statement = "CREATE INDEX " + identifier(freeName(collection, field)) + " ON " + identifier(collection)
-                + " (" + keys + ")";
-        return new Finding(Cause.MISSING_INDEX, message, null, null, collection, "Run " + statement, null);
-    }
-
-    private String freeName(String collection, Path field) {
-        List<String> taken = Stream.concat(
-                        source.indexes().of(collection).stream(), source.indexes().inverted(collection).stream())
-                .map(IndexShape::name)
-                .toList();
-        String stem = collection + "_by_" + String.join("_", field.keys()).replaceFirst("^_", "");
-        String name = stem;
-        for (int suffix = 2; taken.contains(name); suffix++) {
-            name = stem + "_" + suffix;
-        }
-        return name;
-    }
-
-    /** Quotes a name only if DQL needs that, because a shell would run what stands between backticks. */
-    private static String identifier(String name) {
-        boolean isReserved = Stream.of(TokenKind.values())
-                .anyMatch(kind -> kind.isReserved() && kind.name().equalsIgnoreCase(name));
-        if (name.matches("[A-Za-z_][A-Za-z0-9_]*") && !isReserved) {
-            return name;
-        }
-        StringBuilder quoted = new StringBuilder();
-        Notation.name(quoted, name);
-        return quoted.toString();
+        return IndexFinding.of("Permissions", collection, field, source.indexes());
     }
 }

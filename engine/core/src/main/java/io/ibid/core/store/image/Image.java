@@ -19,6 +19,7 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -150,22 +151,27 @@ public record Image(
     }
 
     public List<DocumentKey> evictedAfter(long commit, int max) {
-        if (evictions == 0) {
-            return List.of();
-        }
         List<Map.Entry<Long, DocumentKey>> found = new ArrayList<>();
+        scanEvictions(commit, (key, evictedAt) -> found.size() < max && found.add(Map.entry(evictedAt, key)));
+        found.sort(Map.Entry.<Long, DocumentKey>comparingByKey().thenComparing(Map.Entry.comparingByValue()));
+        return found.stream().map(Map.Entry::getValue).toList();
+    }
+
+    /** Passes the documents that were evicted after a commit, each with its commit, until the visitor returns false. */
+    public void scanEvictions(long commit, BiPredicate<DocumentKey, Long> visitor) {
+        if (evictions == 0) {
+            return;
+        }
         byte[] prefix = {Keys.EVICTED};
         try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
-            while (found.size() < max && cursor.next()) {
+            while (cursor.next()) {
                 byte[] value = cursor.value();
                 Eviction eviction = Corruption.read(cursor.key(), () -> Eviction.decode(new ByteReader(value)));
-                if (eviction.commit() > commit) {
-                    found.add(Map.entry(eviction.commit(), documentKey(cursor.key(), 1)));
+                if (eviction.commit() > commit && !visitor.test(documentKey(cursor.key(), 1), eviction.commit())) {
+                    return;
                 }
             }
         }
-        found.sort(Map.Entry.<Long, DocumentKey>comparingByKey().thenComparing(Map.Entry.comparingByValue()));
-        return found.stream().map(Map.Entry::getValue).toList();
     }
 
     public ChangeScan changes(

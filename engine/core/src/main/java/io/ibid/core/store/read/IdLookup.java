@@ -96,14 +96,28 @@ public final class IdLookup {
 
     /** Returns a test for a scan in place of {@link #ofValues}. It passes a superset, and is cheaper than the rules. */
     public static Predicate<DocumentId> filterOfValues(List<SetCondition> rules, SetMembers values) {
-        List<Criterion> criteria = new ArrayList<>();
-        for (SetCondition rule : rules) {
-            List<List<Criterion>> alternatives = rule.decidedBy(values::of).idCriteria();
-            if (alternatives.isEmpty()) {
-                return id -> true;
+        return filterOf(rules.stream().map(rule -> rule.decidedBy(values::of)).toList());
+    }
+
+    /** Returns a test that passes at least the ids that may satisfy one of the conditions. */
+    public static Predicate<DocumentId> filterOf(List<? extends IdCondition> conditions) {
+        List<Criterion> simple = new ArrayList<>();
+        List<Predicate<DocumentId>> anyOf = new ArrayList<>();
+        for (IdCondition condition : conditions) {
+            List<List<Criterion>> alternatives = condition.idCriteria();
+            if (alternatives.size() == 1) {
+                simple.addAll(alternatives.getFirst());
+            } else {
+                List<Predicate<DocumentId>> allOf =
+                        alternatives.stream().map(IdLookup::meetsOneOf).toList();
+                anyOf.add(id -> allOf.stream().allMatch(test -> test.test(id)));
             }
-            criteria.addAll(alternatives.getFirst());
         }
+        anyOf.add(meetsOneOf(simple));
+        return id -> anyOf.stream().anyMatch(test -> test.test(id));
+    }
+
+    private static Predicate<DocumentId> meetsOneOf(List<Criterion> criteria) {
         List<IdFieldRanges> fields = criteria.stream()
                 .map(Criterion::path)
                 .distinct()
@@ -118,11 +132,16 @@ public final class IdLookup {
      * since rules tend to go from the company to the job.
      */
     public static @Nullable SortedSet<Path> missingIndexes(Rules rules, String collection, IndexCatalogue indexes) {
+        return rules.coversAll(collection)
+                ? new TreeSet<>()
+                : missingIndexes(rules.queries(collection), collection, indexes);
+    }
+
+    /** Like {@link #missingIndexes(Rules, String, IndexCatalogue)}, for any conditions. */
+    public static @Nullable SortedSet<Path> missingIndexes(
+            List<? extends IdCondition> conditions, String collection, IndexCatalogue indexes) {
         SortedSet<Path> missing = new TreeSet<>();
-        if (rules.coversAll(collection)) {
-            return missing;
-        }
-        for (IdCondition rule : rules.queries(collection)) {
+        for (IdCondition rule : conditions) {
             List<List<Path>> choices = rule.idCriteria().stream()
                     .map(criteria -> unindexed(criteria, indexes.of(collection)))
                     .toList();
@@ -171,11 +190,37 @@ public final class IdLookup {
         return documents;
     }
 
+    /** Returns how many keys of tombstones the lookup reads at least, because the {@link TombstoneIndex} lacks memory. */
+    public long unindexedTombstones() {
+        return probes.stream()
+                .mapToLong(
+                        probe -> probe.index == null ? 0 : snapshot.tombstones().unindexed(probe.index))
+                .sum();
+    }
+
     private long estimate(Source source, @Nullable Index index, Closed range) {
         if (index != null) {
             return source.estimate(index.shape(), range.span());
         }
         return range.low().equals(range.high()) ? 1 : source.estimate(collection, range.span());
+    }
+
+    /** Returns the fields of the id with which an index of the collection begins. */
+    public static List<Path> indexedFields(Published snapshot, String collection) {
+        return snapshot.image().indexes().catalogue().of(collection).stream()
+                .map(index -> index.keys().getFirst().path())
+                .filter(path -> path.depth() > 1 && path.key(0).equals("_id"))
+                .distinct()
+                .toList();
+    }
+
+    /** Updates the {@link TombstoneIndex} for later lookups in the collection. Must run off the loop. */
+    public static void indexTombstones(Published snapshot, String collection) {
+        List<IndexShape> indexes = snapshot.image().indexes().catalogue().of(collection);
+        for (Path path : indexedFields(snapshot, collection)) {
+            Index index = snapshot.image().indexes().finished(Objects.requireNonNull(indexOn(path, indexes)));
+            snapshot.tombstones().prepare(snapshot, index, new IdFieldRanges(path, List.of()));
+        }
     }
 
     // ---- reading

@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,9 @@ public final class TombstoneIndex {
     /** A race between two lookups may lose the update of one, which a later lookup repeats. */
     private volatile List<SortedIds> cached = List.of();
 
+    /** For each index whose last build has exceeded the memory, the entries that it had by then. */
+    private final ConcurrentHashMap<Integer, Integer> tooLarge = new ConcurrentHashMap<>(1);
+
     private final AtomicBoolean isBuilding = new AtomicBoolean();
     private volatile MemoryAccount memory;
 
@@ -71,7 +75,10 @@ public final class TombstoneIndex {
         String collection = index.shape().collection();
         SortedIds ids = refresh(snapshot, index, field);
         if (ids == null) {
-            return snapshot.image().scanTombstones(collection, key -> !field.contains(key.id()) || visitor.test(key));
+            return snapshot.image().scanTombstones(collection, key -> {
+                snapshot.syncReads().count();
+                return !field.contains(key.id()) || visitor.test(key);
+            });
         }
         for (Closed range : field.ranges()) {
             int end = position(ids.entries, Keys.after(body(range.high())));
@@ -86,6 +93,18 @@ public final class TombstoneIndex {
         return true;
     }
 
+    /** Does the work that the next lookup would begin with, unless the entries did not fit the last time. */
+    void prepare(Published snapshot, Index index, IdFieldRanges field) {
+        if (!tooLarge.containsKey(index.number())) {
+            refresh(snapshot, index, field);
+        }
+    }
+
+    /** See {@link IdLookup#unindexedTombstones}. */
+    int unindexed(Index index) {
+        return tooLarge.getOrDefault(index.number(), 0);
+    }
+
     /** Returns entries that cover the snapshot; null if they do not fit, or if another thread is building some. */
     private @Nullable SortedIds refresh(Published snapshot, Index index, IdFieldRanges field) {
         Image image = snapshot.image();
@@ -95,7 +114,7 @@ public final class TombstoneIndex {
                 if (now.commit() <= ids.commit) {
                     return ids;
                 }
-                SortedIds advanced = addChanges(ids, image, index, field);
+                SortedIds advanced = addChanges(ids, snapshot, index, field);
                 if (advanced != null) {
                     replace(image, index, advanced);
                     return advanced;
@@ -116,10 +135,12 @@ public final class TombstoneIndex {
     }
 
     private @Nullable SortedIds build(Published snapshot, Index index, IdFieldRanges field) {
-        NewEntries all = new NewEntries(field);
+        NewEntries all = new NewEntries(field, snapshot.syncReads());
         if (!snapshot.image().scanTombstones(index.shape().collection(), all::add)) {
+            tooLarge.put(index.number(), all.entries.size());
             return null;
         }
+        tooLarge.remove(index.number());
         return new SortedIds(
                 index.number(),
                 snapshot.position(),
@@ -130,8 +151,9 @@ public final class TombstoneIndex {
     }
 
     /** Returns null if there are too many changes. */
-    private @Nullable SortedIds addChanges(SortedIds ids, Image image, Index index, IdFieldRanges field) {
-        NewEntries added = new NewEntries(field);
+    private @Nullable SortedIds addChanges(SortedIds ids, Published snapshot, Index index, IdFieldRanges field) {
+        Image image = snapshot.image();
+        NewEntries added = new NewEntries(field, snapshot.syncReads());
         SortedSet<String> collection = new TreeSet<>(List.of(index.shape().collection()));
         try (ChangeScan changes = image.changes(collection, ids.commit, null)) {
             for (ChangeEntry change = changes.next(); change != null; change = changes.next()) {
@@ -194,15 +216,18 @@ public final class TombstoneIndex {
     /** Collects entries within the free memory. */
     private final class NewEntries {
         private final IdFieldRanges field;
+        private final SyncReads reads;
         private final List<byte[]> entries = new ArrayList<>();
         private long bytes;
 
-        NewEntries(IdFieldRanges field) {
+        NewEntries(IdFieldRanges field, SyncReads reads) {
+            this.reads = reads;
             this.field = field;
         }
 
         /** Returns whether the entries still fit. */
         boolean add(DocumentKey key) {
+            reads.count();
             ByteWriter out = new ByteWriter(128);
             OrderedKey.append(out, field.valueIn(key.id()));
             entries.add(out.bytes(key.id().orderedKey()).toByteArray());

@@ -82,7 +82,7 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
     private final RecentRejections rejections;
     private final List<SideChannel> sideChannels = new ArrayList<>();
 
-    private final CommitDispatcher dispatcher = new CommitDispatcher();
+    private final CommitDispatcher dispatcher;
 
     /** Every session whose link has not closed yet, oldest first, with its number in that order. */
     private final Map<Session, Long> sessions = new LinkedHashMap<>();
@@ -106,6 +106,7 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
 
     public SessionRegistry(SyncHost host, ReceiverRegistry receivers, SetWatcher setWatcher) {
         this.host = host;
+        this.dispatcher = new CommitDispatcher(host.access());
         this.receivers = receivers;
         this.setWatcher = setWatcher;
         this.basePool = new BasePool(host.env().memory().of(MemoryUse.SYNC_BASES));

@@ -2,6 +2,7 @@ package io.ibid.core.sync.context;
 
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.membership.Membership;
+import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.decision.Decision;
@@ -11,6 +12,7 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The services that a session offers to its sender and its receiver. Loop only. */
 public interface SessionContext {
@@ -86,6 +88,10 @@ public interface SessionContext {
 
     /** Makes the sender send these documents, whatever the remote peer subscribes to. */
     void enqueueSurplus(List<DocumentKey> documents);
+
+    /** Returns the queries of the remote peer's application; null until it has sent RESUME. */
+    @Nullable
+    List<SubscriptionQuery> remoteQueries();
 
     /** Makes the receiver report again that these documents were evicted here. */
     void reportEvicted(List<DocumentKey> documents);

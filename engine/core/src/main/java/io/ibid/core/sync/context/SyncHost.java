@@ -49,6 +49,8 @@ public record SyncHost(
         RecentChanges recentChanges,
         QueryCache queryCache,
         ShortlistQuota shortlists,
+        ListingQueue listings,
+        ScanTurns scanTurns,
         Runnable onStatusChanged) {
 
     /** Opens a snapshot of the newest durable state, which the caller closes. */

@@ -191,10 +191,10 @@ public final class Access {
                 : remote.grant().permissions().mayReadAll(collection);
     }
 
-    /** Returns the {@link Rules#criteria} of the remote peer's read rules for the collection. */
+    /** Returns the {@link Rules#criteria} of a remote peer's read rules for the collection. */
     public static @Nullable List<Criterion> readCriteria(
-            RemotePeer remote, String collection, PredicateIndex<?> index) {
-        return isPeerInfo(collection) ? null : remote.permissions().read().criteria(collection, index);
+            Permissions permissions, String collection, PredicateIndex<?> index) {
+        return isPeerInfo(collection) ? null : permissions.read().criteria(collection, index);
     }
 
     /** Returns the {@link Rules#tag} of the remote peer's read rules for the collection. */

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.peer;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Rules;
 import io.ibid.core.query.IdCondition;
 import io.ibid.core.store.read.IdLookup;
@@ -23,29 +24,41 @@ public final class Permitted {
         this.anyOf = anyOf;
     }
 
+    /** Returns the documents of user collections that the permissions allow reading. */
+    public static Permitted readableWith(Permissions permissions) {
+        return new Permitted(key -> permissions.mayRead(key.collection(), key.id()), List.of(permissions.read()));
+    }
+
+    /** Returns whether the rules may exclude documents of the collection. */
+    public boolean restricts(String collection) {
+        return !collection.equals(DocumentKey.SMALL_PEER_INFO)
+                && anyOf.stream().noneMatch(rules -> rules.coversAll(collection));
+    }
+
+    /** Returns how many values of sets the rules of the collection list. */
+    public long setValues(String collection) {
+        return anyOf.stream().mapToLong(rules -> rules.setValues(collection)).sum();
+    }
+
     public boolean contains(DocumentKey key) {
         return test.test(key);
     }
 
     /** Returns a lookup that finds at least the permitted documents of the collection; null if it must be scanned. */
     public @Nullable IdLookup lookup(Published snapshot, String collection) {
-        List<IdCondition> conditions = new ArrayList<>();
-        for (Rules rules : anyOf) {
-            if (rules.coversAll(collection) || collection.equals(DocumentKey.SMALL_PEER_INFO)) {
-                return null;
-            }
-            conditions.addAll(rules.queries(collection));
+        if (!restricts(collection)) {
+            return null;
         }
+        List<IdCondition> conditions = new ArrayList<>();
+        anyOf.forEach(rules -> conditions.addAll(rules.queries(collection)));
         return IdLookup.of(snapshot, collection, conditions);
     }
 
     /** Like {@link #lookup}, but also returns null for a collection that is cheap to scan, and for sets too large to sort on the loop. */
     public @Nullable IdLookup lookupIfLarge(Published snapshot, String collection) {
-        long values =
-                anyOf.stream().mapToLong(rules -> rules.setValues(collection)).sum();
         long documents = snapshot.source(ReadSettings.SHOWN).count(collection);
         return SyncThreshold.INDEXED_BACKFILL_DOCUMENTS.isExceededBy(documents)
-                        && !SyncThreshold.SHORTLIST_DOCUMENTS.isExceededBy(values)
+                        && !SyncThreshold.SHORTLIST_DOCUMENTS.isExceededBy(setValues(collection))
                 ? lookup(snapshot, collection)
                 : null;
     }

@@ -124,7 +124,7 @@ final class EvictionReporter {
         return collections.containsAll(backlogCollections);
     }
 
-    private static DocumentKey documentOf(EvictionPosition eviction) {
+    static DocumentKey documentOf(EvictionPosition eviction) {
         return Objects.requireNonNull(eviction.document());
     }
 

@@ -56,6 +56,8 @@ final class QueryReconciliation {
          * {@link SurplusOffer}.
          */
         RESYNC,
+        /** Like {@link #RESYNC}, but offers only the documents that the sender subscribes to. */
+        RESYNC_SUBSCRIBED,
         /**
          * The query is complete and live. Another surplus offer would only repeat the documents that the sender has
          * declined.
@@ -381,10 +383,14 @@ final class QueryReconciliation {
         });
     }
 
+    private boolean offersSurplus() {
+        return purpose == Purpose.RESYNC || purpose == Purpose.RESYNC_SUBSCRIBED;
+    }
+
     /** Makes the surplus offer if the purpose calls for it, and continues unless the query was cancelled meanwhile. */
     private void offerSurplus(Predicate<Record> isSurplus, Runnable then) {
-        if (purpose == Purpose.RESYNC) {
-            SurplusOffer.start(context, selection, isSurplus, () -> {
+        if (offersSurplus()) {
+            SurplusOffer.start(context, selection, purpose, isSurplus, () -> {
                 if (!(phase instanceof Phase.Ended)) {
                     then.run();
                 }

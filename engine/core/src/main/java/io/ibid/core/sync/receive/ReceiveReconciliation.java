@@ -82,6 +82,9 @@ final class ReceiveReconciliation {
      */
     private final Set<String> copiesNamed = new TreeSet<>();
 
+    /** The purpose of a reconciliation whose sender has reported no purge. */
+    private QueryReconciliation.Purpose purposeWithoutPurge = QueryReconciliation.Purpose.FIRST_SYNC;
+
     ReceiveReconciliation(
             ReceiveContext context,
             LocalSubscriptions queries,
@@ -105,6 +108,20 @@ final class ReceiveReconciliation {
             purgedCollections = null;
         } else if (purgedCollections != null) {
             purgedCollections.addAll(collections);
+        }
+    }
+
+    /**
+     * Notes that we have presented no token, so that the sender cannot report a purge. A device purges no tombstone until a
+     * server has it, so its server offers only the documents that the device subscribes to, and not those of all tenants.
+     */
+    void onTokenDropped() {
+        if (context.access().serves(context.remote())
+                && !context.remote().isServer()
+                && !context.remote().claimsServer()) {
+            purposeWithoutPurge = QueryReconciliation.Purpose.RESYNC_SUBSCRIBED;
+        } else {
+            offerSurplusOf(List.of());
         }
     }
 
@@ -260,7 +277,8 @@ final class ReceiveReconciliation {
         context.progress().setInterruptedReconciliations(interruptions + 1);
         running = new QueryReconciliation(
                 context, key, id, selection, purpose, null, (differences, unnamed) -> onFinished(id));
-        if (outlastsSessions(own)) {
+        if (outlastsSessions(own)
+                || (purpose == QueryReconciliation.Purpose.RESYNC_SUBSCRIBED && isCheaperWhole(selection, own))) {
             snapshot.close();
             running.requestAll();
         } else {
@@ -339,7 +357,7 @@ final class ReceiveReconciliation {
         boolean mayHavePurged = queries.wasParked(id)
                 || purgedCollections == null
                 || !Collections.disjoint(purgedCollections, selection.collections());
-        return mayHavePurged ? QueryReconciliation.Purpose.RESYNC : QueryReconciliation.Purpose.FIRST_SYNC;
+        return mayHavePurged ? QueryReconciliation.Purpose.RESYNC : purposeWithoutPurge;
     }
 
     /**

@@ -283,7 +283,7 @@ public final class Receiver {
         long head = snapshot.commitId();
         context.<List<EvictionPosition>>scan(
                 snapshot,
-                () -> from.commit() <= head ? EvictionReporter.evictedFrom(from, snapshot) : List.of(),
+                from.commit() <= head ? context.registry().evictedFrom(from, snapshot, context.access()) : List::of,
                 all -> {
                     List<EvictionPosition> evicted = evictions.withoutLost(all);
                     tokens.noteEviction(all.isEmpty() ? 0 : head);
@@ -298,7 +298,7 @@ public final class Receiver {
         ResumeToken dropped = dropsToken ? tokens.current() : null;
         if (dropsToken) {
             tokens.invalidate(List.of());
-            reconciliation.offerSurplusOf(List.of());
+            reconciliation.onTokenDropped();
         }
         progressive.onTokenChanged();
         ResumeToken token = tokens.current();
@@ -680,13 +680,15 @@ public final class Receiver {
     /**
      * Handles a published commit. It may bring the versions that our unit waits for, or evict documents that the sender
      * believes we hold.
+     *
+     * @param routedEvictions the evictions to report, if they are known; null to read them from the commit
      */
-    public void onCommit(Commit commit) {
+    public void onCommit(Commit commit, @Nullable List<DocumentKey> routedEvictions) {
         if (commit.origin() != null) {
             unit.onRemoteCommit();
         }
         if (commit.evicts() && !(phase instanceof Phase.Closed)) {
-            List<DocumentKey> evicted = evictions.evictedBy(commit);
+            List<DocumentKey> evicted = routedEvictions == null ? evictions.evictedBy(commit) : routedEvictions;
             if (!evicted.isEmpty()) {
                 lanes.forbidResume(NoResume.EVICTION);
                 offers.onEviction();

@@ -10,10 +10,12 @@ import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Token;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.peer.Access;
+import io.ibid.core.sync.progress.EvictionPosition;
 import io.ibid.core.sync.progress.InitialSync;
 import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.sync.progress.ResumeToken;
@@ -32,6 +34,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The state that all {@link Receiver}s of one database share, or that outlives their sessions. Loop only. */
@@ -54,6 +57,9 @@ public final class ReceiverRegistry {
 
     /** The builds that have all their segments, at most two of each session. Only the first one runs. */
     private final Queue<TableBuild> finishingBuilds = new ArrayDeque<>();
+
+    /** Null on a device, and on a server until its first eviction or returning device. */
+    private @Nullable RecentEvictions recentEvictions;
 
     private InitialSync initialSync = new InitialSync(InitialSync.Mode.AUTO, Long.MAX_VALUE);
 
@@ -200,9 +206,27 @@ public final class ReceiverRegistry {
 
     /** Restarts the interrupted backfills after an eviction, which may remove documents on which they build. */
     public void onCommit(Commit commit, Access access) {
+        if (!access.isDevice() && (recentEvictions != null || commit.evicts())) {
+            recentEvictions(commit.before()).add(commit);
+        }
         if (commit.evicts() && !evictsOnlyLost(commit, access)) {
             interrupted.restartBackfills();
         }
+    }
+
+    /** Returns a task that runs {@link EvictionReporter#evictedFrom}, or on a server its equivalent in memory. */
+    Supplier<List<EvictionPosition>> evictedFrom(EvictionPosition from, Published snapshot, Access access) {
+        return access.isDevice()
+                ? () -> EvictionReporter.evictedFrom(from, snapshot)
+                : recentEvictions(snapshot).from(from, snapshot);
+    }
+
+    /** Starts anew after a commit was missed, or after the store was reopened. */
+    private RecentEvictions recentEvictions(Published now) {
+        if (recentEvictions == null || !recentEvictions.isAt(now)) {
+            recentEvictions = new RecentEvictions(now);
+        }
+        return recentEvictions;
     }
 
     /** Called for another user or other rules with sets, whose evictions {@link #onCommit} would take for losses. */

@@ -172,6 +172,13 @@ public record BacklogEstimate(long documents, long bytes) {
         return total.plus(byScan(snapshot, new Position(scanned, 0), remote, readable::contains));
     }
 
+    /** Estimates these documents of one collection. */
+    public static BacklogEstimate of(Published snapshot, List<DocumentKey> documents) {
+        Sampler sampler = new Sampler();
+        documents.forEach(key -> sampler.add(snapshot, key));
+        return new BacklogEstimate(sampler.documents, sampler.bytes());
+    }
+
     public BacklogEstimate plus(BacklogEstimate other) {
         return new BacklogEstimate(documents + other.documents, bytes + other.bytes);
     }
@@ -181,9 +188,9 @@ public record BacklogEstimate(long documents, long bytes) {
         List<DocumentKey> seen = new ArrayList<>();
         boolean isComplete =
                 lookup.sampleWhile(key -> seen.add(key) && !SyncThreshold.ESTIMATE_DOCUMENTS.isReachedBy(seen.size()));
-        Sampler sampler = new Sampler();
-        seen.stream().filter(readable::contains).forEach(key -> sampler.add(snapshot, key));
-        Sample sample = new Sample(new BacklogEstimate(sampler.documents, sampler.bytes()), seen.size());
+        seen.forEach(key -> snapshot.syncReads().count());
+        Sample sample =
+                new Sample(of(snapshot, seen.stream().filter(readable::contains).toList()), seen.size());
         return isComplete ? sample.estimate : sample.scaledTo(lookup.estimate());
     }
 

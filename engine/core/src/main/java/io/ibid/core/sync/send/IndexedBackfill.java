@@ -11,6 +11,7 @@ import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.subscription.DocumentFinder;
+import io.ibid.core.sync.subscription.Shortlist;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,12 +35,6 @@ import org.slf4j.Logger;
  */
 final class IndexedBackfill {
     private static final Logger log = Logs.of(IndexedBackfill.class);
-
-    /**
-     * The entries of the change index that the lane must examine of these collections, up to a commit and in the order of
-     * its scan. A document may have changed since, and then has another entry after that commit.
-     */
-    record Shortlist(SortedSet<String> collections, long commit, List<ChangeEntry> entries) {}
 
     private sealed interface Phase extends CheckedPhase<Phase> {
         @Override
@@ -153,7 +148,7 @@ final class IndexedBackfill {
     }
 
     private static Shortlist nothingListed() {
-        return new Shortlist(new TreeSet<>(), 0, List.of());
+        return new Shortlist(new TreeSet<>(), 0, null, List.of());
     }
 
     /** If the store cannot be read, the scan meets the same failure and reports it. */
@@ -200,7 +195,7 @@ final class IndexedBackfill {
                 collections,
                 context.remote().peerKey(),
                 entries.size());
-        return new Shortlist(collections, snapshot.commitId(), entries);
+        return new Shortlist(collections, snapshot.commitId(), null, entries);
     }
 
     @Override

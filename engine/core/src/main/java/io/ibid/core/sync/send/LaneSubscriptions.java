@@ -3,6 +3,8 @@ package io.ibid.core.sync.send;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.peer.Permitted;
+import io.ibid.core.sync.subscription.ChangeLister;
 import io.ibid.core.sync.subscription.QueryTable;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.DocumentId;
@@ -241,14 +243,28 @@ final class LaneSubscriptions {
     SortedMap<String, List<SubscriptionQuery>> unpinnedQueries() {
         SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
         if (wildcard.isEmpty()) {
-            byCollection.forEach((collection, members) -> queries.put(
-                    collection,
-                    members.stream()
-                            .map(member -> Objects.requireNonNull(member.query()))
-                            .toList()));
+            byCollection.keySet().forEach(collection -> queries.put(collection, queriesOn(collection)));
             pinned.forEach(key -> queries.remove(key.collection()));
         }
         return queries;
+    }
+
+    /** Returns the {@link #unpinnedQueries} of the collections in which they or the read rules exclude ids. */
+    SortedMap<String, List<SubscriptionQuery>> narrowedQueries(Permitted readable) {
+        SortedMap<String, List<SubscriptionQuery>> narrowed = new TreeMap<>();
+        unpinnedQueries().forEach((collection, queries) -> {
+            if (ChangeLister.narrows(readable, collection, queries)) {
+                narrowed.put(collection, queries);
+            }
+        });
+        return narrowed;
+    }
+
+    /** Returns the queries that name the collection. */
+    List<SubscriptionQuery> queriesOn(String collection) {
+        return naming(collection).stream()
+                .map(member -> Objects.requireNonNull(member.query()))
+                .toList();
     }
 
     /** Returns whether any subscription applies to the collection. */
@@ -260,10 +276,10 @@ final class LaneSubscriptions {
         return all.stream().allMatch(RemoteSubscription::isUnfiltered);
     }
 
-    /** Returns whether a subscription on the collection has a condition, so that documents can enter and leave it. */
+    /** Returns whether a subscription on the collection reads fields, so that documents can enter and leave it. */
     boolean hasConditionOn(String collection) {
         for (RemoteSubscription subscription : naming(collection)) {
-            if (!subscription.isUnfiltered()) {
+            if (Objects.requireNonNull(subscription.query()).readsFields()) {
                 return true;
             }
         }
@@ -276,9 +292,10 @@ final class LaneSubscriptions {
      *
      * @param isBack whether the document was evicted here, so that the remote peer may hold any earlier version
      */
-    boolean isDeparture(String collection, @Nullable Record before, @Nullable Record after, boolean isBack) {
-        for (RemoteSubscription subscription : naming(collection)) {
-            boolean wasSelected = isBack || (before != null && subscription.selects(before));
+    boolean isDeparture(DocumentKey key, @Nullable Record before, @Nullable Record after, boolean isBack) {
+        for (RemoteSubscription subscription : naming(key.collection())) {
+            boolean wasSelected =
+                    (isBack && subscription.maySelect(key.id())) || (before != null && subscription.selects(before));
             if (wasSelected && (after == null || !subscription.selects(after))) {
                 return true;
             }

@@ -2,10 +2,13 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.store.read.IdLookup;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.subscription.Selection;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.DocumentId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -262,6 +265,11 @@ final class RemoteSubscription {
 
     boolean isUnfiltered() {
         return query == null || query.isUnfiltered();
+    }
+
+    /** Returns false if the query can select no version of the document with this id. */
+    boolean maySelect(DocumentId id) {
+        return query == null || IdLookup.filterOf(List.of(query)).test(id);
     }
 
     /** Returns whether the query selects this document of its collection. */

@@ -5,12 +5,14 @@ import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.context.ListingQueue;
 import io.ibid.core.sync.context.RecentChanges;
-import io.ibid.core.sync.send.IndexedBackfill.Shortlist;
 import io.ibid.core.sync.send.SendStream.Delivery;
+import io.ibid.core.sync.subscription.Shortlist;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
@@ -60,6 +62,15 @@ final class SendLane {
 
     /** Set when the lane is rewound to commit 0 or resumed, until no index helps or the shortlist is passed. */
     private @Nullable IndexedBackfill indexed;
+
+    /** Set from the first change that the scan of the store does not send, until the CUT. */
+    private @Nullable NarrowedCatchUp catchUp;
+
+    /** Allocated on demand and dropped at the CUT. Only the live lane skips commits. */
+    private @Nullable SkippedCommits skipped;
+
+    /** Whether this is the live lane, and it has passed all changes from before the session. */
+    private boolean hasReturned;
 
     /** Set from a change of sets until its documents are in the stream. The lane reports no checkpoint meanwhile. */
     private @Nullable GainedDocuments gained;
@@ -118,6 +129,24 @@ final class SendLane {
     /** Moves the scan past commits in which the lane would find nothing. */
     void skipTo(long head) {
         seek(head, null);
+    }
+
+    boolean hasReturned() {
+        return hasReturned;
+    }
+
+    /**
+     * Makes the scan pass commits that concern no subscription, once it gets there. Returns false if it must read them. Until
+     * the lane {@link #hasReturned}, such a commit may have changed a document again that left a subscription between sessions.
+     */
+    boolean trySkip(long first, long last) {
+        if (!hasReturned) {
+            return false;
+        }
+        if (skipped == null) {
+            skipped = new SkippedCommits();
+        }
+        return skipped.tryAdd(first, last);
     }
 
     /**
@@ -186,6 +215,7 @@ final class SendLane {
         seek(head, null);
         dropShortlist();
 
+        skipped = null;
         oldestTombstoneHour = 0;
         endRescan();
         if (queuedDocuments() == 0) {
@@ -195,8 +225,20 @@ final class SendLane {
         }
     }
 
-    /** Returns the shortlist's memory. Must be called before the lane is discarded. */
+    /** Returns the shortlists' memory. Must be called before the lane is discarded. */
     void dropShortlist() {
+        dropIndexed();
+        dropCatchUp();
+    }
+
+    private void dropCatchUp() {
+        if (catchUp != null) {
+            catchUp.close();
+            catchUp = null;
+        }
+    }
+
+    private void dropIndexed() {
         if (indexed != null) {
             indexed.close();
             indexed = null;
@@ -264,6 +306,7 @@ final class SendLane {
         if (!shift.gained().isEmpty()) {
             stream.restartScan(stream.baseline());
             candidates.dropFilters();
+            dropCatchUp();
             queue().clearSent(); // the narrower rights may have withheld these
         }
     }
@@ -333,9 +376,10 @@ final class SendLane {
                 && !subscriptions.isReconciling()
                 && appendGained(snapshot)
                 && checkpointDepartures(snapshot)
-                && scan(snapshot)
+                && scan(snapshot, 0)
                 && queuedDocuments() == 0 // the scan queues departures once HELD was answered with a filter
                 && !stream.isFull();
+        hasReturned |= isAtHead && number() == 0;
         stream.sendFullChunks(snapshot);
         return isAtHead;
     }
@@ -355,6 +399,7 @@ final class SendLane {
                 || (subscriptions.isReconciling() && queuedDocuments() == 0)
                 || isLookingUp()
                 || (endsCandidatePage() && !candidates.areSettled())
+                || (catchUp != null && catchUp.isWaiting())
                 || (indexed != null && indexed.isWaiting());
     }
 
@@ -436,49 +481,64 @@ final class SendLane {
     }
 
     /** Continues the scan, and returns whether it has reached the snapshot's commit. */
-    private boolean scan(Published snapshot) {
+    private boolean scan(Published snapshot, int entriesRead) {
         if (subscriptions.isEmpty()) {
             return true;
         }
         if (indexed != null && !indexed.plan(subscriptions, snapshot)) {
-            dropShortlist();
+            dropIndexed();
         }
+        List<Shortlist> shortlists = new ArrayList<>(0);
         if (indexed != null) {
             Shortlist shortlist = indexed.poll(snapshot);
             if (shortlist == null) {
                 return false;
             }
-            if (commit <= shortlist.commit()) {
-                return scanStore(snapshot, shortlist);
+            if (shortlist.endsBefore(commit, document)) {
+                dropIndexed();
+            } else {
+                shortlists.add(shortlist);
             }
-            dropShortlist();
+        }
+        if (catchUp != null) {
+            if (catchUp.isWaiting()) {
+                return false;
+            }
+            Shortlist shortlist = catchUp.shortlistAt(commit, document);
+            if (shortlist != null) {
+                shortlists.add(shortlist);
+            }
         }
         RecentChanges recent = context.host().recentChanges();
-        return document == null && commit >= stream.baseline() && recent.covers(commit, snapshot.commitId())
+        return shortlists.isEmpty()
+                        && document == null
+                        && commit >= stream.baseline()
+                        && recent.covers(commit, snapshot.commitId())
                 ? scanRecent(snapshot, recent)
-                : scanStore(snapshot, null);
+                : scanStore(snapshot, shortlists, entriesRead);
     }
 
     /**
      * Adds the lane's collections from the position on: the pinned and the shortlisted documents, and the changes of
      * the others.
      */
-    private void addSources(LaneScan scan, Published snapshot, @Nullable Shortlist shortlist) {
+    private void addSources(LaneScan scan, Published snapshot, List<Shortlist> shortlists) {
         SortedSet<String> scanned = subscriptions.scannedCollections();
         if (scanned == null && subscriptions.kept() != null) {
             scanned = new TreeSet<>(snapshot.image().existing(null)); // their positions differ
         }
-        if (shortlist != null && scanned != null) {
-            scanned.removeAll(shortlist.collections());
-            scan.addListed(shortlist.entries(), commit, document);
-            scan.addChanges(shortlist.collections(), shortlist.commit(), null);
-        }
         if (scanned != null) {
+            for (Shortlist shortlist : shortlists) {
+                scanned.removeAll(shortlist.collections());
+                scan.addListed(shortlist.entries(), commit, document);
+                scan.addChanges(shortlist.collections(), shortlist.commit(), shortlist.document());
+            }
             addCollectionsAhead(scan, scanned);
         }
         scan.addChanges(scanned, commit, document);
         List<ChangeEntry> pinned = subscriptions.pinnedDocuments().stream()
-                .filter(key -> shortlist == null || !shortlist.collections().contains(key.collection()))
+                .filter(key ->
+                        shortlists.stream().noneMatch(list -> list.collections().contains(key.collection())))
                 .flatMap(key -> Stream.ofNullable(snapshot.lastChange(key)))
                 .sorted(LaneScan.order(stream.baseline()))
                 .toList();
@@ -499,36 +559,81 @@ final class SendLane {
         }
     }
 
-    private boolean scanStore(Published snapshot, @Nullable Shortlist shortlist) {
+    private boolean scanStore(Published snapshot, List<Shortlist> shortlists, int entriesRead) {
+        int i = entriesRead;
         try (LaneScan scan = new LaneScan(snapshot, stream.baseline())) {
-            addSources(scan, snapshot, shortlist);
-            for (int i = 0; !SyncThreshold.CHANGE_SCAN_ENTRIES.isReachedBy(i); i++) {
-                if (stream.hasReadAhead() || candidates.isFull()) {
+            addSources(scan, snapshot, shortlists);
+            for (; ; i++) {
+                if (SyncThreshold.CHANGE_SCAN_ENTRIES.isReachedBy(i) || stream.hasReadAhead() || candidates.isFull()) {
                     return false;
                 }
                 LaneScan.Step step = scan.next();
                 if (step == null) {
                     return true;
                 }
-                snapshot.syncReads().count();
-                ChangeEntry entry = step.change();
-                if (!step.isSuperseded() && mayBeNew(entry)) {
-                    Record record = step.record() != null ? step.record() : snapshot.record(entry.key());
-                    if (record != null && record.commit() == entry.commit()) {
-                        appendIfSelected(entry, record);
-                    } else if (shortlist == null || entry.commit() > shortlist.commit()) {
-                        throw new AssertionError(
-                                "the change index names a version of " + entry.key() + " that is not stored");
-                    }
+                if (skipped != null && skipped.contains(step.commit())) {
+                    skipTo(skipped.lastOfRange(step.commit()));
+                    break;
                 }
+                ChangeEntry entry = step.change();
+                boolean isUnwanted = examine(step, snapshot, shortlists);
                 pass(step.commit(), entry.key());
+                boolean isReadable = context.mayRead(entry.key());
                 // A checkpoint names its document to the remote peer.
-                if (!isStaged(step.commit(), entry.key()) && context.mayRead(entry.key())) {
+                if (!isStaged(step.commit(), entry.key()) && isReadable) {
                     stream.checkpoint(step.commit(), entry.key(), checked);
+                }
+                if ((isUnwanted || !isReadable) && requestListIfDue(entry, shortlists)) {
+                    return false;
                 }
             }
         }
+        // The scan continues behind skipped commits at once, since further ones may arrive before each step.
+        return scan(snapshot, i);
+    }
+
+    /** Appends the step's document if the remote peer needs it. Returns whether it is evicted or not selected. */
+    private boolean examine(LaneScan.Step step, Published snapshot, List<Shortlist> shortlists) {
+        snapshot.syncReads().count();
+        context.host().scanTurns().countEntry();
+        ChangeEntry entry = step.change();
+        if (step.isSuperseded() || !mayBeNew(entry)) {
+            return entry.evicted();
+        }
+        Record record = step.record() != null ? step.record() : snapshot.record(entry.key());
+        if (record != null && record.commit() == entry.commit()) {
+            return !appendIfSelected(entry, record);
+        }
+        if (!isListed(entry.key().collection(), entry, shortlists)) {
+            throw new AssertionError("the change index names a version of " + entry.key() + " that is not stored");
+        }
         return false;
+    }
+
+    /** Returns whether a list stands for the collection's change index at the position of this entry. */
+    private static boolean isListed(String collection, ChangeEntry position, List<Shortlist> shortlists) {
+        return shortlists.stream()
+                .anyMatch(list ->
+                        list.collections().contains(collection) && !list.endsBefore(position.commit(), position.key()));
+    }
+
+    /** Called after the scan has passed a change without sending it. Returns whether the lane now waits for a list. */
+    private boolean requestListIfDue(ChangeEntry unsent, List<Shortlist> shortlists) {
+        if (commit <= stream.baseline() || isListed(unsent.key().collection(), unsent, shortlists)) {
+            return false;
+        }
+        if (catchUp == null) {
+            catchUp = new NarrowedCatchUp(context, subscriptions);
+        }
+        boolean isDue = catchUp.onUnsent(unsent);
+        if (isDue) {
+            catchUp.request(commit, unsent.key(), collection -> isListed(collection, unsent, shortlists), requester());
+        }
+        return isDue;
+    }
+
+    ListingQueue.Requester requester() {
+        return hasReturned ? ListingQueue.Requester.CONNECTED : ListingQueue.Requester.RETURNING;
     }
 
     private boolean scanRecent(Published snapshot, RecentChanges recent) {
@@ -536,7 +641,9 @@ final class SendLane {
             if (stream.isFull() || candidates.isFull()) {
                 return false; // the next step continues in the index
             }
-            if (subscriptions.covers(entry.key().collection()) && mayBeNew(entry)) {
+            if ((skipped == null || !skipped.contains(entry.commit()))
+                    && subscriptions.covers(entry.key().collection())
+                    && mayBeNew(entry)) {
                 snapshot.syncReads().count();
                 Record record = snapshot.record(entry.key());
                 // If the document has changed again, a later entry follows.
@@ -568,7 +675,8 @@ final class SendLane {
                 && entry.commit() > subscriptions.originTrustedAfter(entry.key().collection());
     }
 
-    private void appendIfSelected(ChangeEntry entry, Record record) {
+    /** Returns whether a subscription selects the document. */
+    private boolean appendIfSelected(ChangeEntry entry, Record record) {
         DocumentKey key = entry.key();
         long base = subscriptions.baseCommit(key.collection(), record);
         if (base == LaneSubscriptions.NOT_SELECTED) {
@@ -586,6 +694,7 @@ final class SendLane {
                 queue().noteSent(key, record.commit());
             }
         }
+        return base != LaneSubscriptions.NOT_SELECTED;
     }
 
     /**

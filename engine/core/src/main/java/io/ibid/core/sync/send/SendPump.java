@@ -66,6 +66,14 @@ final class SendPump {
         ALLOWED
     }
 
+    /** The place in the {@link io.ibid.core.sync.context.ScanTurns}, which the lanes that are behind need in a crowd. */
+    private enum Turn {
+        NONE,
+        AWAITED,
+        /** It lasts while those lanes are at the head, so that they can be cut as soon as the unit allows. */
+        GRANTED
+    }
+
     private final SendContext context;
     private final ProgressiveSync progressiveSync;
     private final SessionContext session;
@@ -81,6 +89,7 @@ final class SendPump {
 
     private Phase phase = Phase.NEW;
     private Heartbeat heartbeat = Heartbeat.NONE;
+    private Turn turn = Turn.NONE;
 
     /** The newest commit that the live lane has reached. */
     private long scannedUpTo;
@@ -107,7 +116,7 @@ final class SendPump {
         this.lanes = lanes;
         this.unit = unit;
         this.retained = retained;
-        this.departures = new DepartureTracker(lanes);
+        this.departures = new DepartureTracker(context, lanes);
         this.inquiry = new HeldInquiry(context, unit);
     }
 
@@ -234,7 +243,7 @@ final class SendPump {
             if ((session.isCrowded() || widening != null) && !departures.hasUnchecked()) {
                 step(); // a further iteration of the loop would wait for the checks of all other sessions, or for the
                 // sets
-            } else {
+            } else if (!departures.isWaiting()) {
                 wake();
             }
         } else if (SyncThreshold.LINK_QUEUE_BYTES.isExceededBy(session.queuedBytes())) {
@@ -298,8 +307,9 @@ final class SendPump {
 
         List<SendLane> atHead = new ArrayList<>(1);
         List<SendLane> inSendingOrder = lanes.inSendingOrder();
+        boolean mayCatchUp = takeTurnIfNeeded();
         for (SendLane lane : inSendingOrder) {
-            if (lane == lanes.live() && isBatching) {
+            if ((lane == lanes.live() && isBatching) || (!lane.hasReturned() && !mayCatchUp)) {
                 continue;
             }
             if (lane.advance(snapshot)) {
@@ -311,12 +321,34 @@ final class SendPump {
                 wake();
             }
         }
+        if (turn == Turn.GRANTED
+                && !inSendingOrder.stream().allMatch(lane -> lane.hasReturned() || atHead.contains(lane))) {
+            turn = Turn.NONE;
+        }
         if (atHead.contains(lanes.live())) {
             scannedUpTo = snapshot.commitId();
             unit.onLiveLaneAtHead(context.nowMs());
         }
         if (widening == null || !widening.trackLookups()) {
             closeUnitIfReady(snapshot, atHead, areRetainedOffered);
+        }
+    }
+
+    /** Returns whether backfills, and a live lane that has yet to return, may advance in this step. */
+    private boolean takeTurnIfNeeded() {
+        if (!session.isCrowded() || (lanes.live().hasReturned() && !lanes.hasBackfill())) {
+            return true;
+        }
+        if (turn == Turn.NONE) {
+            turn = context.host().scanTurns().takeOrAwait(this::onTurn) ? Turn.GRANTED : Turn.AWAITED;
+        }
+        return turn == Turn.GRANTED;
+    }
+
+    private void onTurn() {
+        turn = Turn.GRANTED;
+        if (phase != Phase.CLOSED) {
+            session.whenRightsAreCurrent(this::step);
         }
     }
 

@@ -434,7 +434,9 @@ public final class Sender {
                 ? lane.scanPosition()
                 : new BacklogEstimate.Position(members.restartedCollections(), 0);
         // Receivers use only the estimates of backfills, and this one costs as much as sending the changes.
-        boolean isEstimateSkipped = lane == lanes.live() && session.isCrowded();
+        boolean isEstimateSkipped = lane == lanes.live()
+                && (session.isCrowded()
+                        || !members.narrowedQueries(context.readable()).isEmpty());
         BacklogEstimate backlog = members.isEmpty() || isEstimateSkipped
                 ? BacklogEstimate.NOTHING
                 : BacklogEstimate.forResumeOk(snapshot, start, remote.storeId(), context.readable());
@@ -570,14 +572,18 @@ public final class Sender {
     }
 
     /**
-     * Returns whether the commit evicts, comes from the remote peer, or changes a readable document that is selected
-     * before or after it.
+     * Returns whether the commit comes from the remote peer, may retain a copy, evicts a readable document, or changes
+     * one that is selected before or after it.
      */
     public boolean isConcernedBy(Commit commit) {
-        if (commit.evicts() || remote.storeId().equals(commit.origin())) {
+        if ((commit.evicts() && commit.after().retained().count() > 0)
+                || remote.storeId().equals(commit.origin())) {
             return true;
         }
         for (Touch touch : commit.touched()) {
+            if (touch.evicted() && mayRead(touch.key())) {
+                return true;
+            }
             for (Published snapshot : List.of(commit.before(), commit.after())) {
                 Record record = snapshot.record(touch.key());
                 if (record != null && lanes.selects(record) && mayRead(record.key())) {
@@ -602,6 +608,8 @@ public final class Sender {
             if (isCaughtUp()) {
                 documents.forEach(context.statistics()::countSkipped);
                 pump.skipTo(commit);
+            } else if (lanes.live().trySkip(unit.head() + 1, commit)) {
+                documents.forEach(context.statistics()::countSkipped);
             }
             unit.onCommit(commit, true);
             pump.deferHeartbeat();

@@ -19,7 +19,8 @@
  * <p>A lane avoids the scan of a collection if its subscriptions name a few ids
  * ({@link LaneSubscriptions#pinnedDocuments}), or if a backfill from nothing can use indexes or read rules
  * ({@link IndexedBackfill}). A large backfill from nothing reads the documents in id order instead of the change
- * index ({@link LaneScan}, {@link BackfillOrder}).
+ * index ({@link LaneScan}, {@link BackfillOrder}). A lane that is behind has the changes of other tenants removed off
+ * the loop ({@link NarrowedCatchUp}).
  *
  * <h2>When a CUT may be sent</h2>
  *

@@ -5,8 +5,10 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.subscription.Selection;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
@@ -32,7 +34,9 @@ import org.slf4j.Logger;
  *   <li>changes a document that its remote peer may read, and that one of its subscriptions selects before or after the
  *       change;
  *   <li>comes from its remote peer, which may need repairs;
- *   <li>evicts documents or brings evicted ones back, or is too large to be matched in one iteration of the loop.
+ *   <li>evicts a document that its remote peer may read, or brings one back. Only a server tells those from other
+ *       evictions, and only while it retains no copies;
+ *   <li>is so large that matching it would take longer than activating all sessions.
  * </ul>
  *
  * So the sender of a dormant session has missed only commits in which it would have found nothing, and if it was caught
@@ -45,6 +49,11 @@ public final class CommitDispatcher {
     /** Reading both versions of a document takes as long as this many tests of a condition. */
     private static final int TESTS_PER_DOCUMENT = 32;
 
+    /** Activating this many sessions costs about as much as {@link SyncThreshold#DISPATCH_TESTS}. */
+    private static final int SESSIONS_PER_BUDGET = 128;
+
+    private final Access access;
+    private final ReaderIndex readers;
     private final Set<Session> active = new LinkedHashSet<>();
     private final Set<Session> dormant = new LinkedHashSet<>();
 
@@ -60,6 +69,11 @@ public final class CommitDispatcher {
     private long candidates;
     private boolean verifies;
 
+    public CommitDispatcher(Access access) {
+        this.access = access;
+        this.readers = new ReaderIndex(access);
+    }
+
     public void add(Session session) {
         active.add(session);
     }
@@ -68,6 +82,7 @@ public final class CommitDispatcher {
         activate(session);
         active.remove(session);
         index.remove(session);
+        readers.remove(session);
     }
 
     public boolean isCrowded() {
@@ -94,6 +109,13 @@ public final class CommitDispatcher {
         if (isCrowded()) {
             active.stream().filter(Session::maySkipCommits).toList().forEach(this::deactivate);
         }
+        RoutedEvictions evictions = commit.evicts() ? route(commit) : null;
+        if (commit.evicts()) {
+            dormant.stream()
+                    .filter(session -> isConcerned(evictionsOf(session, evictions)))
+                    .toList()
+                    .forEach(this::activate);
+        }
         if (!dormant.isEmpty() && !activateConcerned(commit)) {
             List.copyOf(dormant).forEach(this::activate);
         }
@@ -102,7 +124,36 @@ public final class CommitDispatcher {
         }
         head = commit.id();
         deliveries += active.size();
-        List.copyOf(active).forEach(session -> session.onCommit(commit));
+        List.copyOf(active).forEach(session -> session.onCommit(commit, evictionsOf(session, evictions)));
+    }
+
+    /** Returns null if each session must read the evictions itself. A peer with sets omits those that it has lost. */
+    private @Nullable RoutedEvictions route(Commit commit) {
+        if (access.isDevice() || access.login().sets() != null || (active.isEmpty() && dormant.isEmpty())) {
+            return null;
+        }
+        updateReaders();
+        try {
+            return new RoutedEvictions(commit, readers);
+        } catch (IbidException e) {
+            log.debug("Cannot route commit {}, so each session reads it and reports its own failure", commit.id(), e);
+            return null;
+        }
+    }
+
+    private static boolean isConcerned(@Nullable List<DocumentKey> routed) {
+        return routed == null || !routed.isEmpty();
+    }
+
+    private void updateReaders() {
+        readers.update(active);
+        readers.update(dormant);
+    }
+
+    private @Nullable List<DocumentKey> evictionsOf(Session session, @Nullable RoutedEvictions evictions) {
+        return evictions != null && session.isOpen() && access.serves(Objects.requireNonNull(session.remote()))
+                ? evictions.of(session)
+                : null;
     }
 
     private void deactivate(Session session) {
@@ -139,7 +190,8 @@ public final class CommitDispatcher {
             List.copyOf(dormantByStore.getOrDefault(origin, List.of())).forEach(this::activate);
         }
         try {
-            return !commit.evicts() && activateSubscribers(commit);
+            boolean mayRetain = commit.evicts() && commit.after().retained().count() > 0;
+            return !mayRetain && activateSubscribers(commit);
         } catch (IbidException e) {
             log.debug("Cannot match commit {}, so each session reads it and reports its own failure", commit.id(), e);
             return false;
@@ -152,8 +204,13 @@ public final class CommitDispatcher {
         }
         Map<String, Integer> changed = new TreeMap<>();
         long tests = 0;
+        int budgets = Math.max(1, dormant.size() / SESSIONS_PER_BUDGET);
+        boolean areReadersUpdated = false;
         for (Touch touch : commit.touched()) {
-            if (SyncThreshold.DISPATCH_TESTS.isReachedBy(tests)) {
+            if (touch.evicted()) {
+                continue;
+            }
+            if (SyncThreshold.DISPATCH_TESTS.isReachedBy(tests / budgets)) {
                 return false;
             }
             tests += TESTS_PER_DOCUMENT;
@@ -163,7 +220,11 @@ public final class CommitDispatcher {
                 commit.after().syncReads().count();
                 Record before = commit.before().record(touch.key());
                 if (before == null && commit.before().wasEvicted(touch.key())) {
-                    return false;
+                    if (!areReadersUpdated) {
+                        updateReaders();
+                        areReadersUpdated = true;
+                    }
+                    tests += readers.find(touch.key(), this::activate);
                 }
                 Record after = commit.after().record(touch.key());
                 long earlier = candidates;

@@ -14,6 +14,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.memory.MemoryUse;
+import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.removal.LoginOnDevice;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
@@ -293,14 +294,18 @@ public final class Session implements Link.Handler, SessionContext {
         return awaitsDrain;
     }
 
-    /** Called for each published commit in order, except those that the session {@linkplain #maySkipCommits skips}. */
-    public void onCommit(Commit commit) {
+    /**
+     * Called for each published commit in order, except those that the session {@linkplain #maySkipCommits skips}.
+     *
+     * @param routedEvictions the evictions to report, if they are known; null to read them from the commit
+     */
+    public void onCommit(Commit commit, @Nullable List<DocumentKey> routedEvictions) {
         eventIfOpen(() -> {
             if (receiver().expectsCopyOf(commit)) {
                 sender().sendNextUnitAsDigests();
             }
             sender().onCommit(commit);
-            receiver().onCommit(commit);
+            receiver().onCommit(commit, routedEvictions);
         });
     }
 
@@ -635,6 +640,11 @@ public final class Session implements Link.Handler, SessionContext {
     @Override
     public void enqueueRepairs(List<Message.NeededDocument> behind) {
         sender().enqueueRepairs(behind);
+    }
+
+    @Override
+    public @Nullable List<SubscriptionQuery> remoteQueries() {
+        return sender().isResumed() ? sender().queries() : null;
     }
 
     @Override

@@ -76,7 +76,9 @@ final class SubscriptionIndex {
             subscribers.sessions++;
 
             List<Criterion> readable = Access.readCriteria(
-                    Objects.requireNonNull(session.remote()), subscribers.collection, subscribers.byReadRules);
+                    Objects.requireNonNull(session.remote()).permissions(),
+                    subscribers.collection,
+                    subscribers.byReadRules);
             List<SubscriptionQuery> others = new ArrayList<>();
             for (SubscriptionQuery query : queries) {
                 if (!addByCondition(session, query, readable)) {

@@ -4,11 +4,15 @@ import static io.ibid.core.threshold.SyncThreshold.LAG_DOCUMENTS;
 
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.Permitted;
 import io.ibid.core.sync.peer.Recipient;
 import io.ibid.core.sync.send.BacklogEstimate;
+import io.ibid.core.sync.subscription.ChangeLister;
 import io.ibid.core.sync.subscription.Selection;
 import java.util.List;
 import java.util.SortedSet;
@@ -50,20 +54,60 @@ final class LagCounter {
         long examinedBefore = examined;
         for (BacklogEstimate.Position lane : peer.lanes()) {
             if (lane.commit() < now.commitId() || lane.document() != null) {
-                BacklogEstimate unsent = BacklogEstimate.beyond(
-                        now,
-                        inScope(lane, peer),
-                        peer.storeId(),
-                        LAG_DOCUMENTS,
-                        key -> receives(peer.recipient(), key));
-                total = total.plus(unsent);
+                total = total.plus(unsent(lane, peer));
             }
         }
         return total.documents() == 0 && LAG_DOCUMENTS.isReachedBy(examined - examinedBefore) ? null : total;
     }
 
+    private BacklogEstimate unsent(BacklogEstimate.Position lane, PeerStatus peer) {
+        Recipient recipient = peer.recipient();
+        BacklogEstimate listed = BacklogEstimate.NOTHING;
+        SortedSet<String> scanned = new TreeSet<>();
+        for (String collection : inScope(lane, peer)) {
+            if (recipient != null
+                    && !lane.isInIdOrder()
+                    && ChangeLister.narrows(readable(recipient), collection, queriesOn(collection, recipient))) {
+                listed = listed.plus(byListing(collection, lane, peer.storeId(), recipient));
+            } else {
+                scanned.add(collection);
+            }
+        }
+        BacklogEstimate.Position rest =
+                new BacklogEstimate.Position(scanned, lane.commit(), lane.document(), lane.baseline());
+        return listed.plus(BacklogEstimate.beyond(now, rest, peer.storeId(), LAG_DOCUMENTS, key -> {
+            examined++;
+            return receives(recipient, key);
+        }));
+    }
+
+    private BacklogEstimate byListing(
+            String collection, BacklogEstimate.Position lane, StoreId remote, Recipient recipient) {
+        long max = LAG_DOCUMENTS.value();
+        ChangeLister lister =
+                new ChangeLister(now, readable(recipient), new ChangeLister.ListingBounds(max, max, max / 2));
+        lister.add(collection, queriesOn(collection, recipient), lane.commit(), lane.document());
+        examined += lister.examined();
+        return BacklogEstimate.of(
+                now,
+                lister.shortlist().entries().stream()
+                        .filter(change -> !remote.equals(change.origin()) && receives(recipient, change.key()))
+                        .map(ChangeEntry::key)
+                        .toList());
+    }
+
+    private static Permitted readable(Recipient recipient) {
+        return Permitted.readableWith(recipient.remote().presentPermissions());
+    }
+
+    private static List<SubscriptionQuery> queriesOn(String collection, Recipient recipient) {
+        return recipient.queries().stream()
+                .filter(query -> query.collection().equals(collection))
+                .toList();
+    }
+
     /** Leaves out the small peer info too, of which a device receives only its own. */
-    private BacklogEstimate.Position inScope(BacklogEstimate.Position lane, PeerStatus peer) {
+    private SortedSet<String> inScope(BacklogEstimate.Position lane, PeerStatus peer) {
         SortedSet<String> collections = new TreeSet<>(
                 lane.collections() != null
                         ? lane.collections()
@@ -72,7 +116,7 @@ final class LagCounter {
                                 .toList());
         collections.removeIf(name ->
                 name.equals(DocumentKey.SMALL_PEER_INFO) || !scopes.of(name).admits(peer.isServer()));
-        return new BacklogEstimate.Position(collections, lane.commit(), lane.document(), lane.baseline());
+        return collections;
     }
 
     /**
@@ -80,16 +124,13 @@ final class LagCounter {
      * reads is reached, every further document counts as selected.
      */
     private boolean receives(@Nullable Recipient recipient, DocumentKey key) {
-        examined++;
         if (recipient == null) {
             return true;
         }
         if (!recipient.remote().presentPermissions().mayRead(key.collection(), key.id())) {
             return false;
         }
-        List<SubscriptionQuery> queries = recipient.queries().stream()
-                .filter(query -> query.collection().equals(key.collection()))
-                .toList();
+        List<SubscriptionQuery> queries = queriesOn(key.collection(), recipient);
         if (queries.isEmpty()
                 || queries.stream().anyMatch(SubscriptionQuery::isUnfiltered)
                 || LAG_DOCUMENTS.isReachedBy(recordsRead++)) {

@@ -378,6 +378,13 @@ public final class SyncStatus {
         return logins;
     }
 
+    /** Returns each remote peer as its present or last session knows it, if it has had one since the opening. */
+    public List<Recipient> recipients() {
+        return snapshot.peers().stream()
+                .flatMap(peer -> Stream.ofNullable(peer.recipient()))
+                .toList();
+    }
+
     private List<Value.Struct> undeliveredRows() {
         try (Published now = host.published()) {
             boolean isUserPresent = host.config().isServer()

@@ -10,6 +10,8 @@ public final class ShortlistQuota {
     /** This many lists of the greatest length fit into the quota. */
     private static final int FULL_LISTS = 8;
 
+    private static final int SHORT_LISTS_PER_FULL = 128;
+
     private long documents;
 
     /** Returns false and reserves nothing if the documents do not fit. */
@@ -19,6 +21,17 @@ public final class ShortlistQuota {
             documents += count;
         }
         return fits;
+    }
+
+    /** Returns the length of a list that may end early. While the quota is used up, each lane still gets a short one. */
+    public long pageLength() {
+        long full = SyncThreshold.SHORTLIST_DOCUMENTS.value();
+        return Math.clamp(FULL_LISTS * full - documents, Math.max(1, full / SHORT_LISTS_PER_FULL), full);
+    }
+
+    /** Reserves a list of at most {@link #pageLength}. */
+    public void reserve(int count) {
+        documents += count;
     }
 
     public void release(int count) {
