@@ -216,7 +216,7 @@ class FrameTest {
         assertRefused("unknown type 127", new byte[] {0, 0x10, 0x7f});
         assertRefused("malformed ACK: Truncated input", new byte[] {0, 0x10, 10});
         assertRefused("malformed RECON", new byte[] {0, 0x10, 6});
-        assertRefused("RECON of the unknown kind 7", new byte[] {0, 0x10, 6, 0, 7});
+        assertRefused("RECON of the unknown kind 8", new byte[] {0, 0x10, 6, 0, 8});
         assertRefused("malformed RECON", recon(2, 20_001, new byte[100_000]));
         assertRefused("malformed RECON", recon(3, 0, 100, new byte[100]));
         assertRefused("RECON wants 10001 documents at once", recon(3, 0, 10_001, new byte[100_000]));
