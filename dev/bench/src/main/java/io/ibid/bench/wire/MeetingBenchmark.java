@@ -35,6 +35,7 @@ record MeetingBenchmark(String name, int peers, int documents) implements Benchm
             double received = (double) (Peers.received(all) - before) / peers;
             OpenDatabase newcomer = opened.open(all.getFirst());
             Peers.await("the final state", () -> Peers.count(newcomer) == documents);
+            Peers.await("the status row", () -> Peers.received(newcomer) > 0);
             Peers.awaitQuiet(List.of(newcomer));
             double state = (double) Peers.received(newcomer);
             return List.of(Figure.of(name, "state", List.of(received), state, "B", Better.LOWER, RATIO_MAX * state));
