@@ -106,6 +106,11 @@ public final class Attachments implements SideChannel {
         return head != null && head.isWhole() == isWhole && head.isFile();
     }
 
+    /** See {@link Collector#collectLeftovers}. */
+    public void collectLeftovers() {
+        collector.collectLeftovers();
+    }
+
     /** Starts the garbage collection, which deletes the blobs that were not needed for the grace period. */
     public void collect(LongSupplier graceMs) {
         collector.start(graceMs);

@@ -5,8 +5,12 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
+import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Reaper;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Keys;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.progress.StoredTokens;
 import io.ibid.core.threshold.StoreThreshold;
@@ -23,6 +27,7 @@ final class Housekeeping {
     private static final Logger LOG = Logs.of(Housekeeping.class);
 
     private static final long DAY_MS = 24 * 3_600_000L;
+    private static final long OVERDUE_HOURS = 30 * 24;
     private static final long REPORTS_PER_STEP = 500;
 
     private final Database database;
@@ -30,6 +35,9 @@ final class Housekeeping {
     private final CoalescingTimer nextRun;
     private final DatabaseConfig config;
     private boolean isPurging;
+
+    /** Whether a server has acknowledged a commit to this process. Until then, a device that has a server purges no tombstone. */
+    private boolean hasReachedServer;
 
     Housekeeping(Database database, Timers timers, DatabaseConfig config) {
         this.database = database;
@@ -44,6 +52,35 @@ final class Housekeeping {
     /** Schedules the first run; each run schedules the next. */
     void start() {
         firstRun.schedule(StoreThreshold.FIRST_PURGE_MS.startTimer());
+        if (!config.sync().isServer()) {
+            database.sync().status().whenRefreshed(this::catchUpIfOverdue);
+        }
+    }
+
+    /** An app that always ends before the first run, or always reaches its server after it, would otherwise never purge. */
+    private void catchUpIfOverdue() {
+        if (hasReachedServer || database.sync().peers().serverHas() == 0) {
+            return;
+        }
+        hasReachedServer = true;
+        if (isOverdue()) {
+            nextRun.cancel();
+            nextRun.schedule(0);
+        }
+    }
+
+    /** Returns whether a tombstone has expired a month ago. */
+    private boolean isOverdue() {
+        long ttlHours = database.sync().tombstones().hours();
+        long endHour = database.clock().wallMs() / (DAY_MS / 24) - OVERDUE_HOURS - ttlHours;
+        if (ttlHours == 0 || endHour <= 0) {
+            return false;
+        }
+        byte[] end = Keys.tombstonesFrom((int) Math.min(endHour, Integer.MAX_VALUE));
+        try (Published now = database.published();
+                Cursor oldest = now.image().snapshot().scan(Keys.tombstonesFrom(0), end, false)) {
+            return oldest.next();
+        }
     }
 
     private void run() {
@@ -67,6 +104,7 @@ final class Housekeeping {
         if (!isPurging) {
             step(reaper());
         }
+        database.attachments().collectLeftovers();
     }
 
     /** Returns the keys of this peer, and of the remote ones that have not expired. */
@@ -104,6 +142,13 @@ final class Housekeeping {
                 return;
             }
             database.sync().peers().onPurged(reaper.lastPurged());
+            reaper.lastPurged().stream()
+                    .map(DocumentKey::collection)
+                    .distinct()
+                    .filter(guard::isWithheld)
+                    .forEach(collection -> LOG.info(
+                            "Purged deletions in {} that its sync scope has withheld from servers for purge_record_retention_days. Another scope will not send them",
+                            collection));
             if (reaper.isDone()) {
                 if (reaper.reaped() > 0) {
                     LOG.info("Purged {} expired tombstones", reaper.reaped());

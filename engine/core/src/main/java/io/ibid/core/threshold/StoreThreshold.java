@@ -26,6 +26,8 @@ public enum StoreThreshold implements Threshold {
     KEPT_FIELD_REMOVAL_MS(Range.tunable(24 * 3_600_000L, 10, 5_000)),
     /** With more stubs of evicted documents, the store starts a new actor epoch, which drops them. */
     EVICTION_STUBS(Range.tunable(10_000, 1, 20)),
+    /** A stub of an older write also starts a new epoch, so that a quiet store does not collect stubs for years. */
+    EVICTION_STUB_MS(Range.limit(90 * 24 * 3_600_000L)),
     /** From this many actors on, the store avoids becoming another author of a document. */
     CROWDED_DOCUMENT_ACTORS(Range.limit(32)),
     /**

@@ -33,7 +33,8 @@ import org.slf4j.Logger;
 /**
  * The garbage collector of blobs. It deletes a blob that no document has referred to, and no handle, stream or fetch
  * has held, for the grace period. It also deletes a partial download that was not resumed for a day. A device counts
- * these times in memory. A server's period is long, so {@link UnreferencedBlobs} keeps it in the store.
+ * these times in memory, and {@linkplain #collectLeftovers across restarts}.
+ * A server's period is long, so {@link UnreferencedBlobs} keeps it in the store.
  *
  * <p>A worker searches for candidates. The loop decides whether a blob is held, and the holder of the write lock
  * whether it is referenced. The rows are deleted before the file, because the next start deletes a file without rows.
@@ -173,9 +174,48 @@ public final class Collector {
                         .retainAll(
                                 new TreeSet<>(found.stream().map(Candidate::id).toList()));
             } else {
-                LOG.warn("Attachment garbage collection failed: {}", failure.getMessage());
+                warnOf(failure);
             }
         });
+    }
+
+    /**
+     * Stores since when a device's blobs are unreferenced, and deletes those whose stored period is over. The times in
+     * memory never reach the grace period in an app that restarts sooner.
+     */
+    public void collectLeftovers() {
+        if (isServer || inventory.table.heads(null, 1).isEmpty()) {
+            return;
+        }
+        List<Candidate> found = new ArrayList<>();
+        inventory.env.offload().run(() -> scan(found), failure -> {
+            if (failure != null) {
+                warnOf(failure);
+                return;
+            }
+            found.removeIf(blob -> blob.isReferenced() || isHeld(blob.id()) || isUnattached(blob.id()));
+            if (!found.isEmpty()) {
+                writer.submit(head -> unreferenced.updateGrace(head, found), decided -> {
+                    if (decided instanceof Decided.Failed(Throwable cause)) {
+                        warnOf(cause);
+                    } else {
+                        found.forEach(this::deleteIfLeftOver);
+                    }
+                });
+            }
+        });
+    }
+
+    private void deleteIfLeftOver(Candidate blob) {
+        long sinceMs = inventory.table.grace(blob.id()).unreferencedSinceMs();
+        boolean isOver = sinceMs != 0 && inventory.env.clock().wallMs() - sinceMs >= graceMs.getAsLong();
+        if (isOver && !isPaused() && !isHeld(blob.id()) && !isUnattached(blob.id())) {
+            delete(blob, /* erases= */ false);
+        }
+    }
+
+    private static void warnOf(Throwable failure) {
+        LOG.warn("Attachment garbage collection failed: {}", failure.getMessage());
     }
 
     private void scan(List<Candidate> found) {

@@ -179,7 +179,7 @@ public final class UnreferencedBlobs {
         return isReferenced != (grace.unreferencedSinceMs() == 0);
     }
 
-    private Change updateGrace(Head head, List<Candidate> page) {
+    Change updateGrace(Head head, List<Candidate> page) {
         List<SidePut> puts = new ArrayList<>();
         for (Candidate blob : page) {
             AttachmentId id = blob.id();

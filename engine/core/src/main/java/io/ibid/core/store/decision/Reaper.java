@@ -59,6 +59,14 @@ public final class Reaper {
     public interface Guard {
         /** @param commit the tombstone's commit in this store */
         boolean mayPurge(DocumentKey key, long commit);
+
+        /**
+         * Whether a sync scope withholds the collection from this store's servers. Its deletions then wait for another scope, for as long as any
+         * deletion is remembered.
+         */
+        default boolean isWithheld(String collection) {
+            return false;
+        }
     }
 
     private static final long HOUR_MS = 3_600_000;
@@ -68,6 +76,7 @@ public final class Reaper {
     private byte @Nullable [] nextTombstone = Keys.tombstonesFrom(0);
     private byte @Nullable [] nextEviction = {Keys.EVICTED};
     private byte @Nullable [] nextPurgeRecord = Keys.purgeRecords();
+    private final ExpirySample sample = new ExpirySample();
     private long reaped;
     private List<DocumentKey> lastPurged = List.of();
 
@@ -105,7 +114,7 @@ public final class Reaper {
         if (nextTombstone != null) {
             nextTombstone = expired(head, guard, nextTombstone, epochs, tombstones);
         } else if (nextEviction != null) {
-            nextEviction = reportedEvictions(head, nextEviction, evictions, copies);
+            nextEviction = reportedEvictions(head, nextEviction, epochs, evictions, copies);
         } else if (nextPurgeRecord != null) {
             nextPurgeRecord = expiredPurgeRecords(head, nextPurgeRecord, removals);
         }
@@ -115,7 +124,12 @@ public final class Reaper {
         long chainFrom = Math.max(0, head.commitId() - Math.max(CommitChain.BLOCK, rule.chainCommitsKept));
         boolean dropsChain = StoreThreshold.KEPT_CHAIN_COMMITS.observe(
                 CommitChain.first(image.snapshot(), head.commitId()) + CommitChain.BLOCK <= chainFrom);
-        return tombstones.isEmpty() && evictions.isEmpty() && copies.isEmpty() && removals.isEmpty() && !dropsChain
+        return tombstones.isEmpty()
+                        && evictions.isEmpty()
+                        && copies.isEmpty()
+                        && removals.isEmpty()
+                        && !dropsChain
+                        && !epochs.hasEnded()
                 ? Change.NOTHING
                 : new Change.Reap(
                         head.lastTime(),
@@ -146,6 +160,11 @@ public final class Reaper {
                     return cursor.key();
                 }
                 DocumentKey key = image.documentKey(cursor.key(), 1 + Integer.BYTES);
+                int hour = Keys.reader(cursor.key()).fixed32();
+                if (guard.isWithheld(key.collection()) && leastAgeMs(head, hour) < rule.purgeRecordMs) {
+                    cursor.seek(Keys.after(Keys.tombstones(hour, image.collection(key.collection()))));
+                    continue;
+                }
                 Record record = image.record(key);
                 if (record == null || !record.isTombstone()) {
                     throw Corruption.of(cursor.key(), "the document has no tombstone", null);
@@ -164,7 +183,7 @@ public final class Reaper {
     }
 
     private byte @Nullable [] reportedEvictions(
-            Head head, byte[] from, List<DocumentKey> evictions, List<DocumentKey> copies) {
+            Head head, byte[] from, Epochs epochs, List<DocumentKey> evictions, List<DocumentKey> copies) {
         Image image = head.image();
         long reported = Long.MAX_VALUE;
         for (Token token : image.tokens().values()) {
@@ -178,6 +197,7 @@ public final class Reaper {
                 byte[] value = cursor.value();
                 Eviction eviction = Corruption.read(cursor.key(), () -> Eviction.decode(new ByteReader(value)));
                 Stub stub = eviction.stub();
+                epochs.endIfOld(stub);
                 if (eviction.commit() > 0 && eviction.commit() <= reported && stub.ownHlc() == 0) {
                     evictions.add(image.documentKey(cursor.key(), 1));
                 } else if (stub.copy() != null
@@ -202,16 +222,26 @@ public final class Reaper {
                         ? EvictedVersion.decode(cursor.key(), cursor.value()).hour()
                         : PurgeRecords.Entry.decode(cursor.key(), cursor.value())
                                 .hour();
-                long leastAgeMs = head.wallMs() - (hour + 1L) * HOUR_MS;
-                if (leastAgeMs >= (isEviction ? rule.evictedVersionMs : rule.purgeRecordMs)) {
+
+                boolean isExpired = leastAgeMs(head, hour) >= (isEviction ? rule.evictedVersionMs : rule.purgeRecordMs);
+                if (isExpired) {
                     removals.add(new SidePut(cursor.key(), null));
+                }
+                byte[] collection = Keys.withoutIdHash(cursor.key());
+                sample.add(collection, isExpired);
+                if (sample.skipsRest()) {
+                    return Keys.after(collection);
                 }
             }
         }
         return null;
     }
 
-    /** Counts the stubs that this step leaves. If there are too many, the store continues under a new actor. */
+    private static long leastAgeMs(Head head, int hour) {
+        return head.wallMs() - (hour + 1L) * HOUR_MS;
+    }
+
+    /** Counts the stubs that this step leaves. If there are too many, or one is too old, the store continues under a new actor. */
     private static final class Epochs {
         private final Head head;
         private long epoch;
@@ -222,11 +252,24 @@ public final class Reaper {
         }
 
         void stub(long ownHlc) {
-            if (ownHlc != 0
-                    && head.countsStub()
-                    && epoch == head.image().identity().epoch()) {
+            if (ownHlc != 0 && head.countsStub() && !hasEnded()) {
                 epoch++;
             }
+        }
+
+        /** A stub without a lineage stems from a write in this epoch, so the epoch is at least as old as that write. */
+        void endIfOld(Stub stub) {
+            if (!hasEnded()
+                    && stub.ownHlc() != 0
+                    && stub.lineage() == null
+                    && StoreThreshold.EVICTION_STUB_MS.isExceededBy(
+                            head.wallMs() - HybridClock.milliseconds(stub.ownHlc()))) {
+                epoch++;
+            }
+        }
+
+        boolean hasEnded() {
+            return epoch != head.image().identity().epoch();
         }
     }
 }

@@ -10,14 +10,14 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Value;
 
 /**
- * The grace period of a blob on a server, in wall-clock time. It is stored, so that it outlasts restarts and changes of
+ * The grace period of a blob, in wall-clock time. It is stored, so that it outlasts restarts and changes of
  * the leader. A new reference to the blob removes it.
  *
  * <p>Its key is the prefix of the blob's upload rows. So it is removed with them, and the check of release 0.2.0
  * accepts it.
  *
  * @param uploadedAtMs when a client last uploaded the blob; 0 if a document has referred to it since
- * @param unreferencedSinceMs when the server first found that no document refers to the blob; 0 if it has not
+ * @param unreferencedSinceMs when the store first found that no document refers to the blob; 0 if it has not
  */
 public record Grace(long uploadedAtMs, long unreferencedSinceMs) {
     public static final Grace NONE = new Grace(0, 0);

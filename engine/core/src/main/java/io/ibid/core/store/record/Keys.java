@@ -137,6 +137,11 @@ public final class Keys {
         return hashed(evictedVersions(), collection, id);
     }
 
+    /** Returns the prefix that the key of a purge record or an evicted version shares with the rest of its collection. */
+    public static byte[] withoutIdHash(byte[] key) {
+        return Arrays.copyOf(key, Math.max(purgeRecords().length, key.length - PURGED_ID_HASH_BYTES));
+    }
+
     public static boolean isEvictedVersion(byte[] key) {
         return key[1] == EVICTED_VERSION;
     }

@@ -30,8 +30,7 @@ public record RemotePeer(
         boolean isUpstream,
         @Nullable RemoteRights rights) {
 
-    // A peer's authors are hashes of its keys. Only so many epochs are derived, and the author of any later epoch
-    // counts as another peer's.
+    // A peer's authors are hashes of its keys. So many epochs are derived at once, and later ones on demand.
     private static final int EPOCHS = 256;
     private static final int SUCCESSORS = 7;
 
@@ -96,7 +95,8 @@ public record RemotePeer(
 
     /** Like {@link #deriveActors()}, for a peer without a session. */
     public static Predicate<Actor> deriveActors(PeerKey peerKey, StoreId storeId) {
-        return Author.actorsOf(peerKey.bytes(), storeId.bytes(), EPOCHS, SUCCESSORS);
+        return Author.actorsOf(peerKey.bytes(), storeId.bytes(), EPOCHS, SUCCESSORS)
+                .or(new LateEpochActors(peerKey, storeId, EPOCHS));
     }
 
     /** Returns whether each opening of its store writes under actors of its own. */

@@ -3,10 +3,13 @@ package io.ibid.core.sync.progress;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Env;
+import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Commit;
+import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
+import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.SidePut;
@@ -37,9 +40,12 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** The {@link PeerProgress} of every known remote peer, connected or not. Loads, saves and expires them. Loop only. */
 public final class PeerRegistry {
+    private static final Logger log = Logs.of(PeerRegistry.class);
+
     private static final long PROMPT_SAVE_DELAY_MS = 500;
 
     private final Env env;
@@ -300,12 +306,34 @@ public final class PeerRegistry {
         countStore(peer.storeId(), -1);
         invalidateStatus(peer.key());
         setAside.put(peer.key(), SetAside.NONE);
+        dropRepairs(peer.storeId());
         puts.add(Acknowledgement.removal(peer.key().bytes()));
         puts.add(Acknowledgement.refusalReport(peer.key().bytes(), 0));
         if (peer.isServer()) {
             hadServer = true;
             puts.add(Acknowledgement.formerServer().put());
         }
+    }
+
+    /** Drops the repairs for an expired store, page by page. If it returns, reconciliation finds its outdated versions again. */
+    private void dropRepairs(StoreId store) {
+        if (peersByStore.containsKey(store)) {
+            return;
+        }
+        int pageSize = StoreThreshold.QUEUED_REPAIR_DOCUMENTS.intValue();
+        List<DocumentKey> page = new ArrayList<>();
+        writer.submit(
+                head -> {
+                    page.addAll(head.repairs(store, pageSize));
+                    return page.isEmpty() ? Change.NOTHING : head.removeRepairs(store, page);
+                },
+                decided -> {
+                    if (decided instanceof Decided.Failed(Throwable cause)) {
+                        log.warn("Dropping the repairs for the expired store {} failed: {}", store, cause.getMessage());
+                    } else if (page.size() >= pageSize) {
+                        dropRepairs(store);
+                    }
+                });
     }
 
     /** Drops old tokens of stores that no known peer has, which includes the former stores of restored peers. */
@@ -315,6 +343,7 @@ public final class PeerRegistry {
             now.tokens().forEach((store, token) -> {
                 if (!peersByStore.containsKey(store) && lastAntiEntropyMs(token) <= cutoffMs) {
                     tokens.remove(store);
+                    dropRepairs(store);
                     puts.add(SidePut.token(store, null));
                 }
             });
@@ -422,14 +451,20 @@ public final class PeerRegistry {
 
         @Override
         public boolean mayPurge(DocumentKey key, long commit) {
-            boolean goesToServers = scopes.of(key.collection()).admits(true) || Ablation.ANCHORACK.isOn();
-            boolean awaitsServer = serverHas != NO_SERVER
-                    && !endsHere.test(key.collection())
-                    && !(goesToServers && serverHas >= commit);
+            boolean awaitsServer =
+                    serverHas < commit && !endsHere.test(key.collection()) && !isWithheld(key.collection());
             return delivered >= commit
                     && !setAside.isRefusedForClock(key)
                     && refusedByServers.stream().noneMatch(list -> list.contains(key))
                     && (!awaitsServer || Ablation.NOANCHOR.isOn());
+        }
+
+        @Override
+        public boolean isWithheld(String collection) {
+            return serverHas != NO_SERVER
+                    && !endsHere.test(collection)
+                    && !scopes.of(collection).admits(true)
+                    && !Ablation.ANCHORACK.isOn();
         }
     }
 }
