@@ -86,7 +86,7 @@ class ArchitectureTest {
             "postgres", ". undo pull push retry reference waiting session store change wal table",
             "transfer", ". date json csv file client message",
             "simulation",
-                    ". intent team failover fault scenario workload oracle kernel machine network population disk contract",
+                    ". years intent team failover fault scenario workload oracle kernel machine network population disk contract",
             "cli",
                     ". checkout service admin data schema types demo selftest options mesh shell config results client terminal logging");
 

@@ -13,6 +13,7 @@ import io.ibid.bench.search.SearchBenchmarks;
 import io.ibid.bench.server.ServerBenchmarks;
 import io.ibid.bench.store.StoreBenchmarks;
 import io.ibid.bench.sync.SyncBenchmarks;
+import io.ibid.bench.sync.YearsBenchmark;
 import io.ibid.bench.web.WebBenchmark;
 import io.ibid.bench.wire.MeshBenchmarks;
 import io.ibid.bench.wire.WireBenchmarks;
@@ -81,6 +82,7 @@ public final class Bench {
         List<Benchmark> rows = new ArrayList<>(StoreBenchmarks.all());
         rows.addAll(SyncBenchmarks.all());
         rows.addAll(WireBenchmarks.all());
+        rows.add(new YearsBenchmark("years/shop"));
         rows.add(new LinksBenchmark());
         rows.addAll(MeshBenchmarks.all());
         rows.addAll(RadioBenchmarks.all(1));
