@@ -15,6 +15,9 @@ public final class ServerBenchmarks {
 
     private static final int WARM_UP_FLEETS = 10;
 
+    /** The earlier fleets were never idle, so the code for keepalives is compiled during the first idle period. */
+    private static final Duration WARM_IDLE = Duration.ofSeconds(40);
+
     private ServerBenchmarks() {}
 
     /** Returns 1,000 devices, divided for tests, at a server that has just started. */
@@ -24,7 +27,7 @@ public final class ServerBenchmarks {
 
     /** Returns the same devices at a server that has served others before. */
     public static Benchmark devicesOfWarmServer(int divisor) {
-        return new IdleDevicesBenchmark("server/warm-1000", 1_000 / divisor, WARM_UP_FLEETS, IDLE);
+        return new IdleDevicesBenchmark("server/warm-1000", 1_000 / divisor, WARM_UP_FLEETS, WARM_IDLE);
     }
 
     /** @param divisor divides the large sizes, for tests */
