@@ -14,6 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shows by counted work that cells divide a chain's load, and leave none of it to the centre. Each till is one shop. */
 @Tag("long")
@@ -136,5 +138,76 @@ class CellScaleTest {
             }
         }
         assertThat(distinctPrices).containsExactly(1);
+    }
+
+    /** The tills return one after another, so each is behind all orders of the earlier ones, and timing changes little. */
+    @ParameterizedTest
+    @ValueSource(ints = {16, SHOPS})
+    void a_cell_that_returns_reads_at_most_five_times_what_its_tills_deliver(int shops) throws IOException {
+        try (CellRig rig = new CellRig(folder)) {
+            CellChain chain = CellChain.start(rig, 1, shops);
+            chain.cells.removeFirst().close();
+            chain.tills.forEach(till -> till.database.sync().stop());
+            chain.sell(0, ORDERS);
+
+            chain.cells.add(rig.cell("cell0"));
+            for (CellPeer till : chain.tills) {
+                till.database
+                        .sync()
+                        .start(List.of(), List.of(chain.cells.getFirst().url()));
+                till.awaitDelivery();
+            }
+
+            ServerWork cell = workOnceCaughtUp(chain);
+            assertThat(cell.storedOrders).isEqualTo((long) shops * ORDERS);
+            assertThat(cell.readRecords).isLessThanOrEqualTo(5 * cell.storedOrders);
+        }
+    }
+
+    /** A lookup also reads a shop's earlier orders, and a till needs another if more orders arrive during it. */
+    @Test
+    void a_cell_that_returns_to_a_crowd_reads_a_few_times_what_each_till_selects() throws IOException {
+        try (CellRig rig = new CellRig(folder)) {
+            CellChain chain = CellChain.start(rig, 1, SHOPS);
+            chain.sell(0, ORDERS);
+            chain.awaitDelivery();
+            chain.cells.removeFirst().close();
+            chain.sell(ORDERS, ORDERS);
+
+            chain.cells.add(rig.cell("cell0"));
+
+            ServerWork cell = workOnceCaughtUp(chain);
+            assertThat(cell.storedOrders).isEqualTo(2 * SHOPS * ORDERS);
+            assertThat(cell.readRecords).isLessThanOrEqualTo(10 * cell.storedOrders);
+        }
+    }
+
+    private static ServerWork workOnceCaughtUp(CellChain chain) {
+        chain.awaitDelivery();
+        chain.setPrices(1);
+        chain.tills.forEach(till -> till.awaitCount("menu WHERE price = 1", 2));
+        ServerWork cell = ServerWork.of(chain.cells.getFirst());
+        System.out.println(chain.tills.size() + " tills: " + cell);
+        return cell;
+    }
+
+    @Test
+    void the_link_to_the_centre_does_not_scan_the_orders_after_an_outage() throws IOException {
+        try (CellRig rig = new CellRig(folder)) {
+            CellChain chain = CellChain.start(rig, 1, 0);
+            CellPeer cell = chain.cells.getFirst();
+            cell.sell("a", 0, ORDERS);
+            cell.awaitDelivery();
+            chain.centre.close();
+            for (int shop = 0; shop < SHOPS; shop++) {
+                cell.sell("s" + shop, 0, ORDERS);
+            }
+            cell.run("UPDATE menu SET price = 1 WHERE true");
+
+            rig.centre().awaitCount("menu WHERE price = 1", 2);
+            assertThat(cell.totals().readRecords())
+                    .as("only a sample, for the estimate of the backlog")
+                    .isLessThan(SHOPS * ORDERS / 4);
+        }
     }
 }

@@ -524,10 +524,13 @@ final class SendLane {
      */
     private void addSources(LaneScan scan, Published snapshot, List<Shortlist> shortlists) {
         SortedSet<String> scanned = subscriptions.scannedCollections();
-        if (scanned == null && subscriptions.kept() != null) {
-            scanned = new TreeSet<>(snapshot.image().existing(null)); // their positions differ
+        boolean isOfCell = context.remote().isUpstream()
+                && !context.access().scopes().byCollection().isEmpty();
+        if (scanned == null && (subscriptions.kept() != null || isOfCell)) {
+            scanned = new TreeSet<>(snapshot.image().existing(null)); // their positions or scopes differ
         }
         if (scanned != null) {
+            scanned.removeIf(this::staysInCell);
             for (Shortlist shortlist : shortlists) {
                 scanned.removeAll(shortlist.collections());
                 scan.addListed(shortlist.entries(), commit, document);
@@ -636,6 +639,11 @@ final class SendLane {
         return hasReturned ? ListingQueue.Requester.CONNECTED : ListingQueue.Requester.RETURNING;
     }
 
+    /** Nearly all changes of a cell are withheld from its centre, so they are not read. A scope that opens rewinds the scan. */
+    private boolean staysInCell(String collection) {
+        return context.remote().isUpstream() && !context.access().isInScope(context.remote(), collection);
+    }
+
     private boolean scanRecent(Published snapshot, RecentChanges recent) {
         for (ChangeEntry entry : recent.after(commit)) {
             if (stream.isFull() || candidates.isFull()) {
@@ -643,6 +651,7 @@ final class SendLane {
             }
             if ((skipped == null || !skipped.contains(entry.commit()))
                     && subscriptions.covers(entry.key().collection())
+                    && !staysInCell(entry.key().collection())
                     && mayBeNew(entry)) {
                 snapshot.syncReads().count();
                 Record record = snapshot.record(entry.key());

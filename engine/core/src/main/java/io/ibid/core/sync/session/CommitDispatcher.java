@@ -106,7 +106,10 @@ public final class CommitDispatcher {
     }
 
     public void onCommit(Commit commit) {
-        if (isCrowded()) {
+        // A cell's returning tills deliver in bulk, which even a few connected sessions should not each scan.
+        boolean isBulk = access.isRegional()
+                && SyncThreshold.BACKLOG_STEP_DOCUMENTS.isExceededBy(commit.touchedUpTo(Integer.MAX_VALUE));
+        if (isCrowded() || isBulk) {
             active.stream().filter(Session::maySkipCommits).toList().forEach(this::deactivate);
         }
         RoutedEvictions evictions = commit.evicts() ? route(commit) : null;
