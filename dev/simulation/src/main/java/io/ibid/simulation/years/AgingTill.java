@@ -28,7 +28,7 @@ final class AgingTill {
     private static final int DAYS_PER_USER = 30;
     private static final int DAYS_PER_PHOTO = 7;
     private static final int DAYS_PER_DRAFT = 7;
-    private static final int PHOTO_BYTES = 2_000;
+    static final int PHOTO_BYTES = 2_000;
 
     final MeteredPeer metered;
     private final String shop;

@@ -87,7 +87,7 @@ public final class YearlyCost {
         List<String> parts = new ArrayList<>();
         yearsByPart.forEach((part, years) -> {
             boolean isCompared = !EXEMPT.contains(part) && !(meter == Meter.READS && LASTING.contains(part));
-            if (isCompared && years[LAST_YEAR - 1] > RATIO_MAX * years[EARLY_YEAR - 1] + meter.noise) {
+            if (isCompared && years[LAST_YEAR - 1] > RATIO_MAX * years[EARLY_YEAR - 1] + noiseOf(part)) {
                 parts.add(part);
             }
         });
@@ -95,6 +95,11 @@ public final class YearlyCost {
             parts.add("sum");
         }
         return parts;
+    }
+
+    /** A sample finds one or two photos on a till, depending on its day. */
+    private long noiseOf(String part) {
+        return meter.noise + (meter == Meter.DISK && part.equals("B 2") ? AgingTill.PHOTO_BYTES : 0);
     }
 
     /** Returns the compared sums, and a line for each part that exceeds the noise. */

@@ -223,7 +223,7 @@ public final class ReceiverRegistry {
 
     /** Starts anew after a commit was missed, or after the store was reopened. */
     private RecentEvictions recentEvictions(Published now) {
-        if (recentEvictions == null || !recentEvictions.isAt(now)) {
+        if (recentEvictions == null || !recentEvictions.isAt(now) || recentEvictions.isMostlyPurgedIn(now)) {
             recentEvictions = new RecentEvictions(now);
         }
         return recentEvictions;

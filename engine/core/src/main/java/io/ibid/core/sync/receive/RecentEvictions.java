@@ -41,6 +41,11 @@ final class RecentEvictions {
         return head.equals(snapshot.position());
     }
 
+    /** Whether the store has purged most of these evictions, which then only take memory. */
+    boolean isMostlyPurgedIn(Published snapshot) {
+        return recent.size() > 2 * snapshot.image().evictions();
+    }
+
     void add(Commit commit) {
         if (commit.evicts()) {
             int added = 0;
