@@ -71,6 +71,20 @@ class LeftoversTest {
         assertThat(device.diskBytes()).doesNotContainKeys("files", "B 6").containsKey("B 2");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {100, 300_000})
+    void a_leftover_that_is_added_again_gets_a_whole_grace_period(int size) {
+        String content = size == 100 ? "B 2" : "files";
+        device.attach(new byte[size], token -> {});
+        runAfter(1);
+        lab.restart(device, 1);
+        device.attach(new byte[size], token -> lab.pass(1));
+        runAfter(0);
+        assertThat(device.diskBytes()).containsKey(content);
+        runAfter(1);
+        assertThat(device.diskBytes()).doesNotContainKeys(content, "B 6");
+    }
+
     @Test
     void old_stubs_end_their_epoch_and_a_rewrite_still_counts() {
         Runnable count = () -> {

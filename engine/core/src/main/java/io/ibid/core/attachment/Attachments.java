@@ -244,6 +244,9 @@ public final class Attachments implements SideChannel {
         Blob known;
         try {
             known = inventory.blob(id);
+            if (known != null && !isServer) {
+                collector.endStoredGrace(id);
+            }
         } catch (IbidException unreadable) {
             done.accept(new Added.Failed(unreadable));
             return;

@@ -206,6 +206,17 @@ public final class Collector {
         });
     }
 
+    /** Ends the period that {@link #collectLeftovers} has stored, because the application uses the blob again. */
+    public void endStoredGrace(AttachmentId id) {
+        if (!inventory.table.grace(id).equals(Grace.NONE)) {
+            writer.submit(head -> head.beside(List.of(Grace.NONE.put(id))), decided -> {
+                if (decided instanceof Decided.Failed(Throwable cause)) {
+                    warnOf(cause);
+                }
+            });
+        }
+    }
+
     private void deleteIfLeftOver(Candidate blob) {
         long sinceMs = inventory.table.grace(blob.id()).unreferencedSinceMs();
         boolean isOver = sinceMs != 0 && inventory.env.clock().wallMs() - sinceMs >= graceMs.getAsLong();

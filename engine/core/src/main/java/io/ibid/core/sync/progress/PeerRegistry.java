@@ -315,7 +315,7 @@ public final class PeerRegistry {
         }
     }
 
-    /** Drops the repairs for an expired store, page by page. If it returns, reconciliation finds its outdated versions again. */
+    /** Drops the repairs for an expired store, page by page. If it returns, reconciliation updates what it subscribes to. */
     private void dropRepairs(StoreId store) {
         if (peersByStore.containsKey(store)) {
             return;
