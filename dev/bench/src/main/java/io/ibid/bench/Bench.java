@@ -137,6 +137,9 @@ public final class Bench {
                     .map(row -> Step.warmed(row, SHORT_WARM_UP))
                     .toList();
         }
+        if (page.contains("| `wire/foreign-changes`")) {
+            return stepsOfFleet(divisor);
+        }
         if (page.contains("| `search/")) {
             List<Benchmark> search = SearchBenchmarks.all(divisor);
             return List.of(
@@ -146,6 +149,17 @@ public final class Bench {
         }
         return Stream.concat(stepsOnAllStores(divisor).stream(), stepsOnRocksDb(divisor).stream())
                 .toList();
+    }
+
+    private static List<Step> stepsOfFleet(int divisor) {
+        return List.of(
+                new Step(find("wire/foreign-changes"), FEW_ROUNDS, SHORT_WARM_UP),
+                Step.unwarmed(find("wire/past-writers"), 1),
+                Step.unwarmed(find("mesh/meeting"), 1),
+                new Step(find("query/after-deletions"), FEW_ROUNDS, SHORT_WARM_UP),
+                Step.unwarmed(ServerBenchmarks.devicesOfColdServer(divisor), 1),
+                Step.unwarmed(ServerBenchmarks.devicesOfWarmServer(divisor), 1),
+                Step.unwarmed(find(ColdBenchmarks.all(divisor), "cold/write-wait"), FEW_ROUNDS));
     }
 
     private static List<Step> stepsOnAllStores(int divisor) {
@@ -176,7 +190,6 @@ public final class Bench {
         List<Benchmark> postgres = PostgresBenchmarks.all(divisor);
         return List.of(
                 Step.unwarmed(find(ColdBenchmarks.all(divisor), "cold/first-100k"), FEW_ROUNDS),
-                Step.unwarmed(find(ColdBenchmarks.all(divisor), "cold/write-wait"), FEW_ROUNDS),
                 Step.warmed(QueryBenchmarks.together(100_000 / divisor, queries), SHORT_WARM_UP),
                 Step.warmed(find("schema/insert-100"), SHORT_WARM_UP),
                 Step.warmed(find("schema/insert-1"), SHORT_WARM_UP),
@@ -190,8 +203,6 @@ public final class Bench {
                 Step.warmed(find("server/reads"), Settings.WARM_UP),
                 Step.warmed(find("server/writes"), Settings.WARM_UP),
                 Step.warmed(find("server/archive"), Settings.WARM_UP),
-                Step.unwarmed(ServerBenchmarks.devicesOfColdServer(divisor), 1),
-                Step.unwarmed(ServerBenchmarks.devicesOfWarmServer(divisor), 1),
                 Step.warmed(find(postgres, "postgres/pull"), SHORT_WARM_UP),
                 Step.warmed(find(postgres, "postgres/push"), SHORT_WARM_UP),
                 Step.unwarmed(find(postgres, "postgres/latency"), Settings.ROUNDS_MIN),
