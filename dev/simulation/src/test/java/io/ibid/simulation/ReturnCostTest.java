@@ -150,6 +150,29 @@ class ReturnCostTest {
     }
 
     @Test
+    void an_eviction_reaches_a_session_whose_sets_have_yet_to_show_a_gain() {
+        try (Tuning.Scope scope = crowd().install()) {
+            ShopChain chain = new ShopChain(new Lab(), ShopFilter.SET, false);
+            chain.fill(1, 1);
+            chain.fill(2, 1);
+            chain.till(0);
+            chain.lab.sent.clear();
+
+            chain.write(t -> {
+                Lab.insert(t, "members", "bob", "shop", 3);
+                t.evict("orders", id(2, 0));
+            });
+            assertThat(chain.lab.labels()).as("another shop's eviction").doesNotContain("FORGET");
+
+            chain.write(t -> {
+                Lab.insert(t, "members", "cy", "shop", 1);
+                t.evict("orders", id(1, 0));
+            });
+            assertThat(chain.lab.labels()).containsOnlyOnce("FORGET").doesNotContain("ERROR");
+        }
+    }
+
+    @Test
     void a_restarted_server_reports_the_evictions_from_before_and_after_its_start() {
         ShopChain chain = new ShopChain(new Lab(), ShopFilter.RULE, true);
         SimulatedPeer till = chain.till(0);

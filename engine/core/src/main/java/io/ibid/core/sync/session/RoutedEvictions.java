@@ -23,9 +23,13 @@ final class RoutedEvictions {
     /** The first evictions: at most one more than a session reports. */
     private final List<DocumentKey> first = new ArrayList<>();
 
+    /** A large commit can delay the sets of all sessions, so it is routed by those that were evaluated last. */
+    private final boolean isLarge;
+
     private long tests;
 
     RoutedEvictions(Commit commit, ReaderIndex readers) {
+        this.isLarge = commit.isLarge();
         commit.behindReleasedCopy().forEach(key -> add(key, readers));
         for (Touch touch : commit.touched()) {
             if (touch.evicted()) {
@@ -65,6 +69,7 @@ final class RoutedEvictions {
 
     /** Returns at least the evictions that the remote peer may read, or else more than a session reports. */
     List<DocumentKey> of(Session session) {
-        return isAbandoned() ? first : bySession.getOrDefault(session, List.of());
+        boolean mayHaveGained = !isLarge && !session.areRightsCurrent();
+        return isAbandoned() || mayHaveGained ? first : bySession.getOrDefault(session, List.of());
     }
 }
