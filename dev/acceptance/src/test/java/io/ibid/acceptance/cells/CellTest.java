@@ -63,6 +63,18 @@ class CellTest {
     }
 
     @Test
+    void the_state_of_a_cells_subscriptions_ignores_its_tills() throws IOException {
+        CellPeer centre = rig.centre();
+        CellPeer cell = rig.cell("north");
+        rig.till("a", cell.url()).sell("a", 0, 1);
+        cell.awaitCount("orders", 1);
+        cell.awaitCount("system:sync_subscriptions WHERE state = 'complete'", 2);
+
+        centre.close();
+        cell.awaitCount("system:sync_subscriptions WHERE state = 'waiting'", 2);
+    }
+
+    @Test
     void a_cell_warns_when_it_starts_without_its_scope_or_its_centre() throws IOException {
         CellPeer centre = rig.centre();
         try (CellPeer cell = rig.server("north", KEEP_ORDERS, GUARDED)) {

@@ -53,6 +53,11 @@ public final class Access {
         return role == Role.REGIONAL_SERVER;
     }
 
+    /** A regional server's subscriptions are only for its upstream, since its devices send everything anyway. */
+    public boolean sendsSubscriptionsTo(RemotePeer remote) {
+        return !isRegional() || remote.isUpstream();
+    }
+
     public void setRegional() {
         if (isDevice()) {
             throw new AssertionError("only a server can be regional");

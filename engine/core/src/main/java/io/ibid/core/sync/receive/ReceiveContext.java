@@ -85,8 +85,7 @@ record ReceiveContext(
 
     /** Returns the queries to which we subscribe at this remote peer now. */
     List<SubscriptionQuery> wanted() {
-        // A regional server's subscriptions are for its upstream. Its devices send everything anyway.
-        boolean isServedByRegion = host.access().isRegional() && !remote.isUpstream();
+        boolean isServedByRegion = !host.access().sendsSubscriptionsTo(remote);
         return isServedByRegion ? List.of() : host.subscriptions().queriesFor(remote);
     }
 

@@ -20,7 +20,7 @@ import java.util.SortedMap;
 record SubscriptionStatus(SubscriptionQuery query, Priority priority, List<Source> sources, boolean isPartial) {
 
     /**
-     * A connected remote peer.
+     * A connected remote peer that gets the subscription.
      *
      * @param commit its commit up to which the query is complete; negative during the backfill
      */
@@ -33,8 +33,11 @@ record SubscriptionStatus(SubscriptionQuery query, Priority priority, List<Sourc
     static SubscriptionStatus of(SubscriptionQuery query, SortedMap<PeerKey, Session> open, SyncHost host) {
         QueryKey queryKey = QueryKey.of(query);
         List<Source> sources = new ArrayList<>();
-        open.forEach(
-                (key, session) -> sources.add(new Source(key, session.receiver().completeUpTo(query))));
+        open.forEach((key, session) -> {
+            if (host.access().sendsSubscriptionsTo(Objects.requireNonNull(session.remote()))) {
+                sources.add(new Source(key, session.receiver().completeUpTo(query)));
+            }
+        });
         return new SubscriptionStatus(
                 query,
                 Objects.requireNonNull(host.subscriptions().priorityOf(queryKey)),
