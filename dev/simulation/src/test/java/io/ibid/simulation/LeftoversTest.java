@@ -104,13 +104,15 @@ class LeftoversTest {
     }
 
     @Test
-    void a_withheld_deletion_waits_as_long_as_a_purge_record() {
+    void a_withheld_deletion_waits_for_two_years_despite_a_shorter_retention() {
         SyncScopes local = new SyncScopes(new TreeMap<>(Map.of("jobs", SyncScope.LOCAL_PEER_ONLY)));
         device.database().sync().restrictTo(local);
         drain(device, 3);
         for (int days : List.of(729, 2)) {
             assertThat(device.diskBytes()).containsKey("T");
             lab.restart(device, days);
+            device.database().parameters().set("purge_record_retention_days", Value.of(1));
+            device.database().parametersChanged();
             device.database().sync().restrictTo(local);
             lab.connect(device);
             lab.pass(70);

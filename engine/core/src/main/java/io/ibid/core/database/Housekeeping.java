@@ -147,7 +147,7 @@ final class Housekeeping {
                     .distinct()
                     .filter(guard::isWithheld)
                     .forEach(collection -> LOG.info(
-                            "Purged deletions in {} that its sync scope has withheld from servers for purge_record_retention_days. Another scope will not send them",
+                            "Purged deletions in {} that its sync scope has withheld from servers for two years or more. Another scope will not send them",
                             collection));
             if (reaper.isDone()) {
                 if (reaper.reaped() > 0) {

@@ -61,8 +61,8 @@ public final class Reaper {
         boolean mayPurge(DocumentKey key, long commit);
 
         /**
-         * Whether a sync scope withholds the collection from this store's servers. Its deletions then wait for another scope, for as long as any
-         * deletion is remembered.
+         * Whether a sync scope withholds the collection from this store's servers. Its deletions then wait for another scope, for two years
+         * or more.
          */
         default boolean isWithheld(String collection) {
             return false;
@@ -70,6 +70,9 @@ public final class Reaper {
     }
 
     private static final long HOUR_MS = 3_600_000;
+
+    /** A shorter retention of purge records saves disk, and must not also drop deletions that were never sent. */
+    private static final long WITHHELD_MS = 730 * 24 * HOUR_MS;
 
     private final Rule rule;
     private final ToLongFunction<Token> reportedUpTo;
@@ -161,7 +164,8 @@ public final class Reaper {
                 }
                 DocumentKey key = image.documentKey(cursor.key(), 1 + Integer.BYTES);
                 int hour = Keys.reader(cursor.key()).fixed32();
-                if (guard.isWithheld(key.collection()) && leastAgeMs(head, hour) < rule.purgeRecordMs) {
+                if (guard.isWithheld(key.collection())
+                        && leastAgeMs(head, hour) < Math.max(WITHHELD_MS, rule.purgeRecordMs)) {
                     cursor.seek(Keys.after(Keys.tombstones(hour, image.collection(key.collection()))));
                     continue;
                 }
