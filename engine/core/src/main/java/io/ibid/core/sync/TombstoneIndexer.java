@@ -60,6 +60,9 @@ final class TombstoneIndexer {
         };
         host.env().offload().run(update, failure -> {
             isUpdating = false;
+            if (failure instanceof AssertionError violation) {
+                throw violation;
+            }
             if (failure != null) {
                 log.debug("Cannot index the tombstones of {}; the next lookup reports the cause", collections, failure);
             }

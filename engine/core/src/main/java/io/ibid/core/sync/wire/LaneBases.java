@@ -73,8 +73,13 @@ final class LaneBases {
         recent += age == 0 || age > recent ? 1 : 0;
         EntryBase shared = pool == null ? base : pool.retain(base);
         remove(base.key());
-        oldestFirst.put(base.key(), shared);
-        bytes += base.bytes();
+        int sizeBefore = size();
+        try {
+            oldestFirst.put(base.key(), shared);
+        } finally {
+            // A map that runs out of memory while it grows has stored the entry already.
+            bytes += size() > sizeBefore ? base.bytes() : 0;
+        }
         keepNewest(SyncThreshold.LANE_BASES.cap(countWithin(SyncThreshold.LANE_BASES_BYTES.cap(bytes))));
     }
 
