@@ -41,6 +41,12 @@ class PageBenchmarksTest {
         assertFillsEveryCell("performance-sharing.md");
     }
 
+    @Test
+    void the_run_of_the_page_on_fleets_fills_every_cell() throws Exception {
+        Programs.require("postgres", LocalPostgres.find());
+        assertFillsEveryCell("performance-fleet.md");
+    }
+
     private void assertFillsEveryCell(String name) throws Exception {
         Path page = Files.copy(Path.of("../../docs", name), folder.resolve("page.md"));
         StringWriter progress = new StringWriter();

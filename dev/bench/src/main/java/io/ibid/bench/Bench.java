@@ -159,6 +159,8 @@ public final class Bench {
                 new Step(find("query/after-deletions"), FEW_ROUNDS, SHORT_WARM_UP),
                 Step.unwarmed(ServerBenchmarks.devicesOfColdServer(divisor), 1),
                 Step.unwarmed(ServerBenchmarks.devicesOfWarmServer(divisor), 1),
+                Step.warmed(find("server/writes"), Settings.WARM_UP),
+                Step.warmed(find(PostgresBenchmarks.all(divisor), "postgres/push"), SHORT_WARM_UP),
                 Step.unwarmed(find(ColdBenchmarks.all(divisor), "cold/write-wait"), FEW_ROUNDS));
     }
 
@@ -201,10 +203,8 @@ public final class Bench {
                 Step.unwarmed(find("sync/hundred-changes"), 1),
                 Step.unwarmed(find("links/transfers"), 1),
                 Step.warmed(find("server/reads"), Settings.WARM_UP),
-                Step.warmed(find("server/writes"), Settings.WARM_UP),
                 Step.warmed(find("server/archive"), Settings.WARM_UP),
                 Step.warmed(find(postgres, "postgres/pull"), SHORT_WARM_UP),
-                Step.warmed(find(postgres, "postgres/push"), SHORT_WARM_UP),
                 Step.unwarmed(find(postgres, "postgres/latency"), Settings.ROUNDS_MIN),
                 new Step(find("cluster/failover"), FEW_ROUNDS, Settings.WARM_UP));
     }
