@@ -28,7 +28,8 @@ public final class IndexFinding {
         List<String> taken = Stream.concat(indexes.of(collection).stream(), indexes.inverted(collection).stream())
                 .map(IndexShape::name)
                 .toList();
-        String stem = collection + "_by_" + String.join("_", field.keys()).replaceFirst("^_", "");
+        String keys = String.join("_", field.keys());
+        String stem = collection + (keys.startsWith("_") ? "_by" : "_by_") + keys;
         String name = stem;
         for (int suffix = 2; taken.contains(name); suffix++) {
             name = stem + "_" + suffix;
@@ -40,11 +41,23 @@ public final class IndexFinding {
     private static String identifier(String name) {
         boolean isReserved = Stream.of(TokenKind.values())
                 .anyMatch(kind -> kind.isReserved() && kind.name().equalsIgnoreCase(name));
-        if (name.matches("[A-Za-z_][A-Za-z0-9_]*") && !isReserved) {
+        if (isWord(name) && !isReserved) {
             return name;
         }
         StringBuilder quoted = new StringBuilder();
         Notation.name(quoted, name);
         return quoted.toString();
+    }
+
+    /** A regular expression would bring the JDK's engine into the browser's download. */
+    private static boolean isWord(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            boolean isLetter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
+            if (!isLetter && (i == 0 || c < '0' || c > '9')) {
+                return false;
+            }
+        }
+        return !name.isEmpty();
     }
 }
