@@ -225,6 +225,7 @@ class DatabaseObjectsTest {
     }
 
     @Test
+    @Tag("long")
     void a_checkpoint_waits_until_the_log_has_grown_by_a_quarter_of_the_store_or_for_an_erasure() {
         Replicas.Server loader = cluster.start("leader", "shop", cluster.objects(OFTEN));
         OpenDatabase loaded = loader.lead();
