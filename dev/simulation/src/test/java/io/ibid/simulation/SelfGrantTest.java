@@ -164,6 +164,21 @@ class SelfGrantTest {
     }
 
     @Test
+    void the_authors_upsert_of_another_field_stays() {
+        chat.write(server, set("ended = 5"));
+        chat.without(server, () -> {
+            chat.write(bob, set("ended = NULL"));
+            chat.write(
+                    bob,
+                    "INSERT INTO members DOCUMENTS ({'_id': " + ChannelLab.BOB
+                            + ", 'later': 'second'}) ON ID CONFLICT DO UPDATE");
+        });
+
+        assertBobIsRemoved();
+        assertThat(chat.converged().toString()).contains("second");
+    }
+
+    @Test
     void a_renewal_that_ends_after_a_change_of_user_does_not_claim_the_next_users_shares() {
         chat.write(server, DELETE_BOB);
         long renewalMs = chat.nowMs();

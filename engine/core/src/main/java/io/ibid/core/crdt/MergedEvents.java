@@ -80,11 +80,12 @@ public final class MergedEvents {
         if (rest.exists()) {
             spareOtherTransactions(
                     mistake,
-                    key -> key.path().depth() == 0 || isDecisive.test(key.path().key(0)));
+                    key -> key.path().depth() > 0 && isDecisive.test(key.path().key(0)));
         }
         return mistake;
     }
 
+    /** An upsert keeps its other values, but not its claim that the document exists, which could outlast a DELETE. */
     private void spareOtherTransactions(Mistake mistake, Predicate<SlotKey> isDecisive) {
         EventRanges mistaken = EventRanges.undoneIn(mistake.ranges);
         Function<SlotKey, List<Dot>> eventsIn = key -> Amendment.cellsOf(merged.slots.get(key)).keySet().stream()
@@ -94,7 +95,9 @@ public final class MergedEvents {
         mistake.damages.keySet().stream().filter(isDecisive).map(eventsIn).forEach(decisive::addAll);
         mistake.damages.keySet().removeIf(key -> {
             List<Dot> events = eventsIn.apply(key);
-            return !events.isEmpty() && events.stream().noneMatch(decisive::contains);
+            return key.path().depth() > 0
+                    && !events.isEmpty()
+                    && events.stream().noneMatch(decisive::contains);
         });
     }
 
