@@ -12,7 +12,7 @@ public enum UpstreamFlow {
     SHARED,
     /** The server only sends the collection, because its scope says so or the server is no cell. */
     SENT,
-    /** A cell sends a collection that it has kept before. */
+    /** A cell sends one of its own collections, whose scope is missing. */
     SCOPE_LOST,
     /** A cell sends a collection that has neither a scope nor a subscription. */
     UNDECLARED;

@@ -127,7 +127,7 @@ final class ResyncLosses {
                 entries.put(write, isOfEarlierLife ? new PushLedger.Entry(entry.hlc(), entry.epochHlc(), 0) : entry);
             }
         });
-        // An insert and its deletion cancel out if PostgreSQL has neither. A row with that key is somebody else's.
+        // An insert and its deletion cancel out if PostgreSQL has neither. A row with that key is of another insert.
         boolean isCancelled = record.isTombstone()
                 && entries.isEmpty()
                 && CounterStarts.withoutShared(record.vv()).size() == 1;

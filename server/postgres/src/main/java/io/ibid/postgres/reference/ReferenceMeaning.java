@@ -35,7 +35,7 @@ enum ReferenceMeaning {
         BEFORE_REJECTION,
         AFTER_REJECTION,
 
-        /** As before, and the rejection is no longer listed. */
+        /** The writer had received the rejection, which has been dismissed. */
         AFTER_DISMISSAL
     }
 

@@ -96,7 +96,7 @@ public record CopyPlan(
         return kind == Kind.KEEP_IBID || !uploads.isEmpty();
     }
 
-    /** Whether the copy may overwrite somebody's work. A first copy does not, since one side starts empty. */
+    /** Whether the copy may overwrite an acknowledged write. A first copy does not, since one side starts empty. */
     public boolean listsLosses() {
         return kind != Kind.FIRST && undelivered != Undelivered.NONE;
     }

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Watches {@code connector_rejections}. Each new rejection must be somebody's lost work, and each retry is a new write. */
+/** Watches {@code connector_rejections}. Each new rejection must list a lost write, and each retry is a new write. */
 final class RejectionOracle {
     static final String REJECTED = "SELECT * FROM connector_rejections WHERE state = 'rejected' ORDER BY _id";
 
