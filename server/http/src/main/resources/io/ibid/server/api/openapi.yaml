@@ -1169,7 +1169,7 @@ paths:
       operationId: describeSchema
       tags: [operations]
       summary: Describe the declared collections that the credential may read
-      x-manual: reference/schema-tools.md#a-servers-schema
+      x-manual: reference/schema.md#a-servers-schema
       x-role: read
       responses:
         '200': {description: Both fields are empty without a schema., content: {application/json: {schema: {$ref: '#/components/schemas/DeclaredSchema'}}}}
