@@ -295,6 +295,7 @@ public final class Bench {
                 if (page != null) {
                     String run = Page.describeRun(folder, since(startNs));
                     Files.writeString(page, Page.fill(Files.readString(page), run, measurements));
+                    SpeedChart.redrawBeside(page);
                 }
             }
         } finally {

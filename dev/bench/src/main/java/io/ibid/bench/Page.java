@@ -58,6 +58,19 @@ final class Page {
         return filled.toString();
     }
 
+    /** Returns the first cell of the page that is in a row of this benchmark and in this column. */
+    static String read(String page, String benchmark, String column) {
+        List<String> columns = List.of();
+        for (String line : page.lines().toList()) {
+            if (line.startsWith(TABLE_HEAD)) {
+                columns = cells(line);
+            } else if (line.startsWith("| `" + benchmark + "` |") && columns.contains(column)) {
+                return cells(line).get(columns.indexOf(column));
+            }
+        }
+        throw new IllegalArgumentException("no table has the row " + benchmark + " and the column " + column);
+    }
+
     private static List<String> cells(String line) {
         return Stream.of(line.substring(1).split("\\|")).map(String::strip).toList();
     }
