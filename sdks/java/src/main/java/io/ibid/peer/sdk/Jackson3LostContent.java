@@ -2,29 +2,19 @@ package io.ibid.peer.sdk;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import java.lang.annotation.Annotation;
 import java.util.List;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.JavaType;
-import tools.jackson.databind.PropertyNamingStrategy;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
-import tools.jackson.databind.cfg.MapperConfig;
-import tools.jackson.databind.introspect.AnnotatedClass;
-import tools.jackson.databind.introspect.AnnotatedField;
-import tools.jackson.databind.introspect.AnnotatedMethod;
-import tools.jackson.databind.introspect.AnnotatedParameter;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
-import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 import tools.jackson.databind.jsontype.TypeSerializer;
-import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.BeanSerializer;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
@@ -32,126 +22,54 @@ import tools.jackson.databind.ser.impl.TypeWrappedSerializer;
 import tools.jackson.databind.ser.jdk.IterableSerializer;
 import tools.jackson.databind.ser.jdk.JDKKeySerializers;
 import tools.jackson.databind.type.TypeFactory;
-import tools.jackson.databind.util.ClassUtil;
 
-/** Does for a {@link Jackson3Mapper} what {@link LostContent} does for the SDK's mapper, and keeps the name {@code _id}. */
-final class Jackson3LostContent extends SimpleModule {
+/** Does for a {@link Jackson3Mapper} what {@link LostContent} does for the SDK's mapper. The two Jacksons share no types. */
+final class Jackson3LostContent extends ValueSerializerModifier {
     private static final long serialVersionUID = 1L;
 
-    private final AnnotationIntrospector annotations;
+    @Override
+    public ValueSerializer<?> modifySerializer(
+            SerializationConfig config, BeanDescription.Supplier bean, ValueSerializer<?> serializer) {
+        if (!(serializer instanceof BeanSerializerBase usual)
+                || !serializer.getClass().getName().startsWith("tools.jackson.")) {
+            return serializer;
+        }
+        if (bean.getClassAnnotations().has(JsonTypeInfo.class)) {
+            return new WithTypeId(usual);
+        }
+        if (!hidesContent(bean.get())) {
+            return serializer;
+        }
+        return bean.getType().isTypeOrSubTypeOf(Iterable.class)
+                ? new IterableSerializer(TypeFactory.unknownType(), false, null)
+                : new Jackson3Values.Embedded(); // the SDK's mapper rejects it
+    }
 
-    Jackson3LostContent(AnnotationIntrospector annotations) {
-        this.annotations = annotations;
+    private static boolean hidesContent(BeanDescription bean) {
+        List<BeanPropertyDefinition> properties = bean.findProperties();
+        return bean.getType().isTypeOrSubTypeOf(Future.class)
+                || (properties.size() == 1
+                        && properties.get(0).getInternalName().equals("empty")
+                        && !properties.get(0).hasField()
+                        && bean.findAnyGetter() == null);
     }
 
     @Override
-    public void setupModule(SetupContext context) {
-        context.addSerializerModifier(new Beans());
-        context.insertAnnotationIntrospector(new NopAnnotationIntrospector() {
-            // Jackson asks this of every annotation that it finds.
+    public ValueSerializer<?> modifyKeySerializer(
+            SerializationConfig config, JavaType type, BeanDescription.Supplier bean, ValueSerializer<?> serializer) {
+        if (!(serializer instanceof JDKKeySerializers.Default usual) || type.isArrayType()) {
+            return serializer;
+        }
+        return new ValueSerializer<Object>() {
             @Override
-            public boolean isAnnotationBundle(Annotation annotation) {
-                String name = annotation.annotationType().getName();
-                if (name.startsWith("com.fasterxml.jackson.databind.annotation.")) {
-                    throw new IllegalArgumentException("the application's mapper would ignore @" + name + ";"
-                            + " use that of tools.jackson, or set ibid.use-application-mapper=false");
+            public void serialize(Object key, JsonGenerator out, SerializationContext context) {
+                if (LostContent.lacksText(key)) {
+                    throw DatabindException.from(
+                            out, "a key of " + key.getClass().getName() + " has no text");
                 }
-                return false;
+                usual.serialize(key, out, context);
             }
-
-            @Override
-            public @Nullable Object findNamingStrategy(MapperConfig<?> config, AnnotatedClass type) {
-                Object own = annotations.findNamingStrategy(config, type);
-                Object naming = own instanceof Class<?> named ? ClassUtil.createInstance(named, true) : own;
-                PropertyNamingStrategy usual =
-                        naming == null ? config.getPropertyNamingStrategy() : (PropertyNamingStrategy) naming;
-                return usual == null ? null : new KeepingId(usual);
-            }
-        });
-    }
-
-    /** Snake case would drop the underscore, and every save would then create a document. */
-    private static final class KeepingId extends PropertyNamingStrategy {
-        private static final long serialVersionUID = 1L;
-        private static final String ID = "_id";
-
-        private final PropertyNamingStrategy usual;
-
-        KeepingId(PropertyNamingStrategy usual) {
-            this.usual = usual;
-        }
-
-        @Override
-        public String nameForField(MapperConfig<?> config, AnnotatedField field, String name) {
-            return name.equals(ID) ? ID : usual.nameForField(config, field, name);
-        }
-
-        @Override
-        public String nameForGetterMethod(MapperConfig<?> config, AnnotatedMethod getter, String name) {
-            return name.equals(ID) ? ID : usual.nameForGetterMethod(config, getter, name);
-        }
-
-        @Override
-        public String nameForSetterMethod(MapperConfig<?> config, AnnotatedMethod setter, String name) {
-            return name.equals(ID) ? ID : usual.nameForSetterMethod(config, setter, name);
-        }
-
-        @Override
-        public String nameForConstructorParameter(MapperConfig<?> config, AnnotatedParameter parameter, String name) {
-            return name.equals(ID) ? ID : usual.nameForConstructorParameter(config, parameter, name);
-        }
-    }
-
-    private static final class Beans extends ValueSerializerModifier {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        public ValueSerializer<?> modifySerializer(
-                SerializationConfig config, BeanDescription.Supplier bean, ValueSerializer<?> serializer) {
-            if (!(serializer instanceof BeanSerializerBase usual)
-                    || !serializer.getClass().getName().startsWith("tools.jackson.")) {
-                return serializer;
-            }
-            if (bean.getClassAnnotations().has(JsonTypeInfo.class)) {
-                return new WithTypeId(usual);
-            }
-            if (!hidesContent(bean.get())) {
-                return serializer;
-            }
-            return bean.getType().isTypeOrSubTypeOf(Iterable.class)
-                    ? new IterableSerializer(TypeFactory.unknownType(), false, null)
-                    : new Jackson3Values.Embedded(); // the SDK's mapper rejects it
-        }
-
-        private static boolean hidesContent(BeanDescription bean) {
-            List<BeanPropertyDefinition> properties = bean.findProperties();
-            return bean.getType().isTypeOrSubTypeOf(Future.class)
-                    || (properties.size() == 1
-                            && properties.get(0).getInternalName().equals("empty")
-                            && !properties.get(0).hasField()
-                            && bean.findAnyGetter() == null);
-        }
-
-        @Override
-        public ValueSerializer<?> modifyKeySerializer(
-                SerializationConfig config,
-                JavaType type,
-                BeanDescription.Supplier bean,
-                ValueSerializer<?> serializer) {
-            if (!(serializer instanceof JDKKeySerializers.Default usual) || type.isArrayType()) {
-                return serializer;
-            }
-            return new ValueSerializer<Object>() {
-                @Override
-                public void serialize(Object key, JsonGenerator out, SerializationContext context) {
-                    if (LostContent.lacksText(key)) {
-                        throw DatabindException.from(
-                                out, "a key of " + key.getClass().getName() + " has no text");
-                    }
-                    usual.serialize(key, out, context);
-                }
-            };
-        }
+        };
     }
 
     /** Writes the type id also where the declared type has none. */

@@ -15,6 +15,7 @@ import tools.jackson.core.TokenStreamContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.util.RawValue;
 
 /** Converts an application's objects with a copy of its own mapper of Jackson 3, under the SDK's rules for values. */
@@ -29,8 +30,9 @@ public final class Jackson3Mapper implements UserObjects.Replacement {
                 .removeAllModules()
                 .addModule(new Jackson3Values(application, sdk))
                 .addModules(application.registeredModules())
-                .addModule(new Jackson3LostContent(
-                        application.serializationConfig().getAnnotationIntrospector()))
+                .addModule(new SimpleModule("ibid-lost-content").setSerializerModifier(new Jackson3LostContent()))
+                .addModule(inserting(new Jackson3Introspector(
+                        application.serializationConfig().getAnnotationIntrospector())))
                 .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
                 .disable(SerializationFeature.WRAP_ROOT_VALUE)
                 .disable(
@@ -39,6 +41,16 @@ public final class Jackson3Mapper implements UserObjects.Replacement {
                         DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
                         DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                 .build();
+    }
+
+    /** A module's introspector precedes those of all earlier modules, which that of the builder would not. */
+    private static SimpleModule inserting(Jackson3Introspector annotations) {
+        return new SimpleModule("ibid-annotations") {
+            @Override
+            public void setupModule(SetupContext context) {
+                context.insertAnnotationIntrospector(annotations);
+            }
+        };
     }
 
     /** The SDK's mapper writes the objects that the two modules above have embedded. */
