@@ -27,16 +27,23 @@ final class TokenlessDevices {
     /** The number of failed dials after which a device must be heard again. */
     private static final int BLIND_DIALS = 3;
 
+    /** What the probes have shown a device to be. */
+    private sealed interface ProbeResult {}
+
+    /** No probe has been answered, or a dial to the neighbour has failed since. */
+    private record Unidentified() implements ProbeResult {}
+
+    private record ProbedStranger() implements ProbeResult {}
+
+    private record ProbedNeighbour(int prefix) implements ProbeResult {}
+
     private static final class Entry {
         final String handle;
         int rssi;
         long heardMs;
         int blindDialsLeft;
 
-        /** Present from a probe that has found a neighbour until a dial fails. */
-        OptionalInt prefix = OptionalInt.empty();
-
-        boolean isStranger;
+        ProbeResult result = new Unidentified();
 
         /** The delay after the last probe; 0 unless that one has failed or found a stranger. */
         long backoffMs;
@@ -45,6 +52,12 @@ final class TokenlessDevices {
 
         Entry(String handle) {
             this.handle = handle;
+        }
+
+        OptionalInt prefix() {
+            return result instanceof ProbedNeighbour neighbour
+                    ? OptionalInt.of(neighbour.prefix())
+                    : OptionalInt.empty();
         }
 
         void backOff(long delayMs, long nowMs) {
@@ -74,7 +87,7 @@ final class TokenlessDevices {
         device.rssi = rssi;
         device.heardMs = nowMs;
         device.blindDialsLeft = BLIND_DIALS;
-        return device.prefix;
+        return device.prefix();
     }
 
     synchronized void setBackground(boolean next, long nowMs) {
@@ -89,7 +102,7 @@ final class TokenlessDevices {
     /** Returns the handle to probe now. A new device precedes a retry, and a strong signal a weak one. */
     synchronized Optional<String> nextProbe(long nowMs) {
         return inRange(nowMs)
-                .filter(device -> device.prefix.isEmpty() && nowMs >= Math.max(pausedUntilMs, device.nextProbeMs))
+                .filter(device -> device.prefix().isEmpty() && nowMs >= Math.max(pausedUntilMs, device.nextProbeMs))
                 .min(Comparator.comparingLong((Entry device) -> device.backoffMs)
                         .thenComparingInt(device -> -device.rssi))
                 .map(device -> device.handle);
@@ -98,14 +111,13 @@ final class TokenlessDevices {
     /** Records a probe that has found a neighbour, and returns the sighting for which that probe stands. */
     synchronized Optional<Heard> onNeighbour(String handle, int prefix) {
         devices.values().stream()
-                .filter(device -> device.prefix.equals(OptionalInt.of(prefix)))
+                .filter(device -> device.prefix().equals(OptionalInt.of(prefix)))
                 .forEach(formerAddress -> formerAddress.blindDialsLeft = 0);
         Entry device = devices.get(handle);
         if (device == null) {
             return Optional.empty();
         }
-        device.prefix = OptionalInt.of(prefix);
-        device.isStranger = false;
+        device.result = new ProbedNeighbour(prefix);
         device.backoffMs = 0;
         device.blindDialsLeft = BLIND_DIALS;
         return Optional.of(new Heard(prefix, handle, device.rssi));
@@ -116,7 +128,7 @@ final class TokenlessDevices {
         pause(startedMs, nowMs);
         Entry device = devices.get(handle);
         if (device != null) {
-            device.isStranger = true;
+            device.result = new ProbedStranger();
             long delayMs = Math.max(FIRST_STRANGER_RETRY_MS, 2 * device.backoffMs);
             device.backOff(RadioThreshold.RADIO_TOKENLESS_ADDRESS_MS.cap(delayMs), nowMs);
         }
@@ -143,7 +155,9 @@ final class TokenlessDevices {
     synchronized void onDialFailed(String handle) {
         Entry device = devices.get(handle);
         if (device != null) {
-            device.prefix = OptionalInt.empty();
+            if (device.result instanceof ProbedNeighbour) {
+                device.result = new Unidentified();
+            }
             device.blindDialsLeft = Math.max(0, device.blindDialsLeft - 1);
         }
     }
@@ -151,8 +165,8 @@ final class TokenlessDevices {
     /** Returns the sightings of neighbours that a scan in the background does not repeat. */
     synchronized List<Heard> presumedNeighbours(long nowMs) {
         return devices.values().stream()
-                .filter(device -> device.prefix.isPresent() && isPresumedInRange(device, nowMs))
-                .map(device -> new Heard(device.prefix.getAsInt(), device.handle, device.rssi))
+                .filter(device -> device.prefix().isPresent() && isPresumedInRange(device, nowMs))
+                .map(device -> new Heard(device.prefix().getAsInt(), device.handle, device.rssi))
                 .toList();
     }
 
@@ -162,8 +176,8 @@ final class TokenlessDevices {
 
     synchronized int strangers(long nowMs) {
         return (int) devices.values().stream()
-                .filter(device ->
-                        device.isStranger && (wasHeardRecently(device, nowMs) || isPresumedInRange(device, nowMs)))
+                .filter(device -> device.result instanceof ProbedStranger
+                        && (wasHeardRecently(device, nowMs) || isPresumedInRange(device, nowMs)))
                 .count();
     }
 
