@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A Python program, a Flutter widget test and a Java app have only their packed files. They share one list through the
- * archive's server, with TLS and restricted logins. They run at the same time, and each is killed while it writes.
+ * archive's server, with TLS and permissions by membership. They run at the same time, and each is killed while it writes.
  *
  * <p>An app reads one command from each line. It is offline until {@code sync}. It answers {@code add TITLE} with
  * {@code saved TITLE} once the write has returned, and {@code list} with {@code shown} and the titles of its live query.
@@ -49,6 +49,11 @@ final class ThreeAppsTest {
     private static final int WRITES_IN_A_ROUND = 200;
     private static final String API_KEY = "the-api-key-of-this-test";
     private static final String ARCHIVE = "ibid-" + Release.VERSION;
+    private static final String PERMISSIONS = """
+            {"sets": [{"name": "teams", "query": "SELECT _id.team FROM members WHERE _id.user = :user"}],
+             "read": {"queriesByCollection": {"notes": ["_id.team IN {{teams}}"]}},
+             "write": {"queriesByCollection": {"notes": ["_id.team IN {{teams}}"]}}}
+            """;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Process> processes = new ArrayList<>();
@@ -81,7 +86,8 @@ final class ThreeAppsTest {
         Map<String, Command> apps =
                 Map.of("flutter", flutter, "python", python, "java", java().with("LIST_TOKEN", "ann"));
         startServer();
-        onServer("INSERT INTO notes DOCUMENTS ({'_id': {'team': 'blue'}, 'title': 'forbidden'})");
+        addBothUsersTo("red");
+        onServer("INSERT INTO notes DOCUMENTS ({'_id': {'team': 'blue'}, 'title': 'of-blue'})");
 
         for (int kill = 0; kill < KILLS; kill++) {
             List<Future<List<String>>> rounds = new ArrayList<>();
@@ -104,6 +110,22 @@ final class ThreeAppsTest {
             }
         });
         System.out.printf("%d kills kept all %d acknowledged writes%n", KILLS * apps.size(), acknowledged.size());
+        assertThatAppsFollowMemberships(survivors);
+    }
+
+    private void assertThatAppsFollowMemberships(Collection<ListProcess> apps) throws Exception {
+        addBothUsersTo("blue");
+        onServer("DELETE FROM members WHERE _id.team = 'red'");
+        for (ListProcess app : apps) {
+            Wait.untilAsserted(() -> assertThat(app.shownTitles()).containsExactly("of-blue"));
+        }
+        assertThat(storedTitles()).containsAll(acknowledged);
+    }
+
+    private void addBothUsersTo(String team) throws Exception {
+        for (String user : List.of("ann", "bob")) {
+            onServer("INSERT INTO members DOCUMENTS ({'_id': {'team': '%s', 'user': '%s'}})".formatted(team, user));
+        }
     }
 
     /** Starts the apps, and waits until each shows all acknowledged writes, including a new one of each app. */
@@ -160,10 +182,12 @@ final class ThreeAppsTest {
         return folder;
     }
 
-    /** The example's webhook lets Ann and Bob use only the notes of the team red. */
     private void startServer() throws IOException {
         int webhookPort = FreePort.choose();
-        assertThat(start(ibid("example", "logins", webhookPort)).inputReader().readLine())
+        Path permissions = Files.writeString(folder.resolve("permissions.json"), PERMISSIONS);
+        assertThat(start(ibid("example", "logins", webhookPort, permissions))
+                        .inputReader()
+                        .readLine())
                 .contains("listening");
         Command serve = ibid("serve", "--data=server", "--database=notes", "--tls", "--api-key", API_KEY)
                 .arguments("--auth-webhook=staff=http://127.0.0.1:" + webhookPort + "/login")
