@@ -105,7 +105,7 @@ variant_for() {
   esac
 }
 
-# Prints the value of the header line $2 in the script of the SDK $1. docs/internals/native-image.md describes these lines.
+# Prints the value of the header line $2 in the script of the SDK $1. hosts/native/image/README.md describes these lines.
 sdk_header() { sed -n "s/^# $2: //p" "$root/sdks/$1/package.sh"; }
 
 sdk_supports() {
@@ -263,7 +263,7 @@ stage_symbols() {
   [ "$(variant_for "$1")" != image ] || stage_folder "$home/package/$name" "$name.tar.gz"
 }
 
-# Runs the script of the SDK $1 for the platform $2. docs/internals/native-image.md describes the variables.
+# Runs the script of the SDK $1 for the platform $2. hosts/native/image/README.md describes the variables.
 run_sdk_script() {
   local native=$natives/$2
   cd "$root/sdks/$1" && IBID_VERSION=$version IBID_NATIVE=$native IBID_PLATFORM=$2 IBID_NATIVES=$home/package/sdk/natives \

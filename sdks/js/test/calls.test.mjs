@@ -1,4 +1,4 @@
-// The scenarios that every host of the calls must pass, on the real Wasm. docs/internals/calls.md explains their steps.
+// The scenarios that every host of the calls must pass, on the real Wasm. engine/calls/README.md explains their steps.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

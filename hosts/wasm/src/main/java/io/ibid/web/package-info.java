@@ -1,4 +1,7 @@
-/** The database of a browser or of Node. {@link Engine} connects the parts, which know no JavaScript. */
+/**
+ * The database of a browser or of Node. {@link WasmHost} connects the parts, which know no JavaScript. See
+ * hosts/wasm/README.md.
+ */
 @NullMarked
 package io.ibid.web;
 

@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Keeps the reference and {@code docs/internals/web.md} equal to the calls of the Wasm host. */
+/** Keeps the reference and {@code hosts/wasm/README.md} equal to the calls of the Wasm host. */
 @Tag("slow")
-@Reads({"docs/reference/calls.md", "docs/internals/calls.md", "docs/internals/web.md"})
+@Reads({"docs/reference/calls.md", "engine/calls/README.md", "hosts/wasm/README.md"})
 class CallsPageTest {
     private static final Pattern ROW =
             Pattern.compile("^\\| `([a-zA-Z]+\\.[a-zA-Z]+)` \\| (?:request|watch) \\|", Pattern.MULTILINE);
@@ -33,8 +33,8 @@ class CallsPageTest {
     private static final Value.Struct OPTIONS = (Value.Struct) Json.parse("""
             {"callsVersion": %d, "databaseID": "shop", "connect": {"mode": "server", "url": "https://server.invalid"}}""".formatted(Calls.VERSION));
 
-    private static String page(String name) throws IOException {
-        return Files.readString(Checkout.ROOT.resolve("docs/" + name));
+    private static String page(String path) throws IOException {
+        return Files.readString(Checkout.ROOT.resolve(path));
     }
 
     private static List<String> rowsOf(String page) {
@@ -43,13 +43,13 @@ class CallsPageTest {
 
     @Test
     void eachCallHasOneRow() throws IOException {
-        String reference = page("reference/calls.md");
+        String reference = page("docs/reference/calls.md");
         Set<String> nativeOnly = new TreeSet<>();
         String list = reference.substring(reference.indexOf("The Wasm lacks"), reference.indexOf("It adds [the calls"));
         NAME.matcher(list).results().forEach(found -> nativeOnly.add(found.group(1)));
         List<String> rows = new ArrayList<>(rowsOf(reference));
         rows.removeIf(call -> nativeOnly.contains(call) || nativeOnly.contains(call.replaceAll("\\..*", ".*")));
-        rows.addAll(rowsOf(page("internals/web.md")));
+        rows.addAll(rowsOf(page("hosts/wasm/README.md")));
         try (TestEngine engine = new TestEngine(OPTIONS)) {
             assertThat(rows)
                     .containsExactlyInAnyOrderElementsOf(engine.page.calls().names());
@@ -69,7 +69,7 @@ class CallsPageTest {
                 }
             }
         }
-        String page = page("internals/calls.md") + page("reference/calls.md") + page("internals/web.md");
+        String page = page("engine/calls/README.md") + page("docs/reference/calls.md") + page("hosts/wasm/README.md");
         assertThat(fields).hasSizeGreaterThan(50);
         assertThat(fields)
                 .filteredOn(field -> !page.contains("`" + field + "`") && !page.contains('"' + field + '"'))

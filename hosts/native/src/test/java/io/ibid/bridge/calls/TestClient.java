@@ -72,7 +72,7 @@ final class TestClient implements AutoCloseable {
         return new Value.Array(rows);
     }
 
-    /** Returns whether a value matches a pattern, by the rules in {@code docs/internals/calls.md}. */
+    /** Returns whether a value matches a pattern, by the rules in {@code engine/calls/README.md}. */
     static boolean matches(Value value, Value pattern) {
         if (pattern.equals(Value.of("*"))) {
             return !(value instanceof Value.Missing);
