@@ -449,7 +449,7 @@ Gradle, in build.gradle.kts:
   repositories { $gradle_repository; mavenCentral() }
   dependencies { implementation("io.ibid:ibid-lite:$version") }
 
-Compile for Java 17 or newer. docs/guide/install.md describes the other artifacts.
+Compile for Java 17 or newer. docs/reference/packaging.md describes the other artifacts.
 Add io.ibid:ibid-bluez:$version for Bluetooth LE on Linux.
 An Android app depends on io.ibid:ibid-android:$version instead; see docs/guide/android.md.
 END

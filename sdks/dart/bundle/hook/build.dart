@@ -53,7 +53,7 @@ File _libraryFor(String system, String processor, Uri index) {
       folders['$system-$processor'] ??
       _fail(
         'This package of Ibid has no library for $system-$processor, only for ${folders.keys.join(' and ')}. '
-        "Ibid's docs/guide/install.md lists the platforms for which you can build the package.",
+        "Ibid's docs/reference/packaging.md lists the platforms for which you can build the package.",
       );
   return File.fromUri(index.resolve('$folder/$name'));
 }

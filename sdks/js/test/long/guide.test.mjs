@@ -11,8 +11,11 @@ import { browsers, launch } from '../support/harness.mjs';
 import { awaitTexts, copyExample, repository, runTool, submit } from '../support/react-project.mjs';
 import { listen, startServer } from '../support/server.mjs';
 
-const guide = readFileSync(join(repository, 'docs/guide/web.md'), 'utf8');
-const block = (language, number = 1) => guide.split(`\`\`\`${language}\n`)[number].split('```')[0];
+const page = (path) => readFileSync(join(repository, path), 'utf8');
+const guide = page('docs/guide/web.md');
+const frameworks = page('docs/guide/frameworks.md');
+const runtimes = page('docs/reference/javascript-runtimes.md');
+const block = (text, language, number = 1) => text.split(`\`\`\`${language}\n`)[number].split('```')[0];
 
 /** Does what that of Vite's template does. */
 const MAIN = `import { StrictMode } from 'react';
@@ -35,7 +38,7 @@ test('the code of the guide syncs two browsers and Node, and then a photo betwee
   skip: browsers.length === 0,
 }, async (t) => {
   const link = await (await startServer(t, { database: 'notes' })).link(t);
-  const database = block('ts')
+  const database = block(guide, 'ts')
     .replace(/http:[^']+/, link.url)
     .replace('open-sesame', 'dev');
   const root = copyExample();
@@ -44,10 +47,10 @@ test('the code of the guide syncs two browsers and Node, and then a photo betwee
   const files = {
     'src/style.css': '',
     'src/database.ts': database,
-    'src/App.tsx': block('tsx'),
-    'src/Photos.tsx': block('tsx', 2),
+    'src/App.tsx': block(guide, 'tsx'),
+    'src/Photos.tsx': block(frameworks, 'tsx'),
     'src/main.tsx': MAIN,
-    'node.js': database + block('js'),
+    'node.js': database + block(runtimes, 'js'),
   };
   for (const [name, code] of Object.entries(files)) {
     writeFileSync(join(root, name), code);
@@ -82,11 +85,11 @@ test('the code of the guide syncs two browsers and Node, and then a photo betwee
   const { url } = await startServer(t, { database: 'notes', args: ['--auth-webhook', webhook] });
   writeFileSync(
     join(root, 'src/database.ts'),
-    block('ts', 2)
+    block(guide, 'ts', 2)
       .replace(/http:[^']+/, url)
       .replace("'staff'", "'team'"),
   );
-  const app = block('tsx').replace('<Notes />', '<Notes /><Photos />');
+  const app = block(guide, 'tsx').replace('<Notes />', '<Notes /><Photos />');
   writeFileSync(join(root, 'src/App.tsx'), `import { Photos } from './Photos';\n${app}`);
   writeFileSync(join(root, 'photo.gif'), PICTURE, 'base64');
   runTool(root, ['tsc']);

@@ -27,9 +27,11 @@ final class Project {
 
     private Project() {}
 
-    /** The first code block of docs/guide/install.md that contains the text. */
+    /** The first code block that contains the text, on the page on installing or else on packaging. */
     static String documented(String text) throws IOException {
-        return codeBlock(ROOT.resolve("docs/guide/install.md"), text);
+        Path install = ROOT.resolve("docs/guide/install.md");
+        Path packaging = ROOT.resolve("docs/reference/packaging.md");
+        return codeBlock(Files.readString(install).contains(text) ? install : packaging, text);
     }
 
     static String codeBlock(Path page, String text) throws IOException {

@@ -33,7 +33,7 @@ class InertSettingsAcceptanceTest {
 
     private static List<String> documented() throws Exception {
         String page = Files.readString(Path.of("../..", "docs", "guide", "moving-from-ditto.md"));
-        String table = page.substring(page.indexOf("## Settings without effect"), page.indexOf("## What Ibid adds"));
+        String table = page.substring(page.indexOf("## Settings without effect"));
         return table.lines()
                 .filter(line -> line.startsWith("| `"))
                 .flatMap(line -> found("`([^`]+)`", line.split("\\|")[1]).stream())

@@ -16,16 +16,14 @@ class GuideTest {
     private static final Path EXAMPLE = Path.of("../android");
 
     @Test
-    void the_guide_shows_each_source_file_of_the_example_whole() throws IOException {
-        List<String> blocks = blocks("kotlin");
+    void each_kotlin_block_of_the_guide_is_a_part_of_the_example() throws IOException {
+        StringBuilder sources = new StringBuilder();
         try (Stream<Path> files = Files.list(EXAMPLE.resolve("app/src/main/kotlin/com/example/tasks"))) {
-            Path test = EXAMPLE.resolve("app/src/test/kotlin/com/example/tasks/TaskListTest.kt");
-            List<Path> sources = Stream.concat(files, Stream.of(test)).toList();
-            assertThat(blocks).hasSameSizeAs(sources);
-            for (Path source : sources) {
-                assertThat(blocks).contains(Files.readString(source).replaceAll("(?m)^(package|import) .*\n+", ""));
+            for (Path source : files.toList()) {
+                sources.append(withoutIndentation(Files.readString(source)));
             }
         }
+        assertThat(blocks("kotlin")).isNotEmpty().map(GuideTest::withoutIndentation).allMatch(sources.toString()::contains);
     }
 
     @Test
@@ -49,6 +47,10 @@ class GuideTest {
         assertThat(EXAMPLE.resolve("app/src/main/AndroidManifest.xml"))
                 .content()
                 .contains(line);
+    }
+
+    private static String withoutIndentation(String code) {
+        return code.replaceAll("(?m)^ +", "");
     }
 
     private static List<String> blocks(String language) throws IOException {

@@ -20,7 +20,9 @@ import org.junit.jupiter.params.provider.MethodSource;
     "docs/guide/subscriptions.md",
     "docs/guide/testing.md",
     "docs/guide/undelivered.md",
-    "docs/guide/web.md"
+    "docs/guide/web.md",
+    "docs/guide/frameworks.md",
+    "docs/reference/javascript-runtimes.md"
 })
 class NpmManualTest {
     @BeforeAll

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 final class NodeMeshTest {
-    private static final GuidePage GUIDE = GuidePage.of("node");
+    private static final GuidePage GUIDE = GuidePage.of("web");
     private static final String KEY = SharedKey.generatePem();
     private static final String ORDERS = "SELECT _id FROM orders ORDER BY _id";
 
@@ -60,7 +60,8 @@ final class NodeMeshTest {
         Files.copy(sdk, release.resolve(sdk.getFileName()));
         NodeSdk.packNative(release);
         project = Files.createDirectory(shared.resolve("app"));
-        NpmPackage.command(node, "bash", "-e", "-c", GUIDE.installation(release))
+        String installation = GUIDE.script("ibid-node-").replace("~/ibid-release", "'" + release + "'");
+        NpmPackage.command(node, "bash", "-e", "-c", installation)
                 .in(project)
                 .with("npm_config_ignore_scripts", "true")
                 .output();

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** The npm package with {@code @ibid/native}, in Node. */
-@Reads({"sdks/node", "docs/guide/node.md"})
+@Reads({"sdks/node", "docs/guide/web.md"})
 public final class NodeSdk extends Sdk {
     public NodeSdk() {
         super("node");

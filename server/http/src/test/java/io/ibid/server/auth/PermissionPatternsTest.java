@@ -26,8 +26,9 @@ final class PermissionPatternsTest {
 
     @Test
     void each_step_has_the_outcome_that_the_page_states(@TempDir Path folder) throws Exception {
-        String page = Files.readString(Path.of("../../docs/guide/permission-patterns.md"));
-        String permissions = page.split("```(json)?\n", -1)[1];
+        Path sharing = Path.of("../../docs/guide/sharing.md");
+        String page = Files.readString(sharing) + Files.readString(Path.of("../../docs/guide/permission-recipes.md"));
+        String permissions = new GuidePage(sharing).block("\"receipts\"");
         List<MatchResult> steps = STEP.matcher(page).results().toList();
         assertThat(steps)
                 .isNotEmpty()

@@ -21,16 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows the guide's pages on projects, invitation links and deleting an account. After the setup, only devices write. */
 @Tag("slow")
 final class ProjectsGuideTest {
-    private static final GuidePage PROJECTS = new GuidePage(Path.of("../../docs/guide/projects.md"));
-    private static final GuidePage LINKS = new GuidePage(Path.of("../../docs/guide/invitations.md"));
-    private static final GuidePage ACCOUNTS = new GuidePage(Path.of("../../docs/guide/deleting-accounts.md"));
-    private static final String CREATE_ACCOUNT = PROJECTS.block("{'org': :org, 'user': :user}");
-    private static final String GIVE_SPARE_ID = PROJECTS.block(":uuid");
-    private static final String MAKE_OWNER = PROJECTS.block("DO UPDATE");
-    private static final String REMOVE = PROJECTS.block("DELETE FROM members");
-    private static final String INVITE = LINKS.block("INSERT INTO invitations");
-    private static final String REQUEST = LINKS.block("INSERT INTO requests");
-    private static final String ADMIT = LINKS.block("INSERT INTO members");
+    private static final GuidePage PAGE = new GuidePage(Path.of("../../docs/guide/permission-recipes.md"));
+    private static final String CREATE_ACCOUNT = PAGE.block("{'org': :org, 'user': :user}");
+    private static final String GIVE_SPARE_ID = PAGE.block(":uuid");
+    private static final String MAKE_OWNER = PAGE.block("DO UPDATE");
+    private static final String REMOVE = PAGE.block("DELETE FROM members");
+    private static final String INVITE = PAGE.block("INSERT INTO invitations");
+    private static final String REQUEST = PAGE.block("INSERT INTO requests");
+    private static final String ADMIT = PAGE.block("INSERT INTO members SELECT");
     private static final String TITLES = "SELECT title FROM projects ORDER BY title";
     private static final String MEMBERS = "SELECT _id.user FROM members WHERE _id.project.id = 'p1' ORDER BY _id.user";
 
@@ -41,8 +39,8 @@ final class ProjectsGuideTest {
 
     @BeforeEach
     void start(@TempDir Path folder) throws IOException {
-        workplace = new Workplace(folder, PROJECTS.permissions());
-        workplace.run(PROJECTS.block("INSERT INTO admins"));
+        workplace = new Workplace(folder, PAGE.permissions());
+        workplace.run(PAGE.block("INSERT INTO admins"));
         ada = workplace.appOf("ada");
         List.of("ann", "bob", "cat").forEach(user -> ada.write(CREATE_ACCOUNT, about(user)));
         List.of("p1", "p2").forEach(id -> ada.write(GIVE_SPARE_ID, Map.of("org", "acme", "user", "ann", "uuid", id)));
@@ -50,7 +48,7 @@ final class ProjectsGuideTest {
         ann = workplace.appOf("ann");
         bob = workplace.appOf("bob");
         ann.await("SELECT spare FROM members", "free", "free");
-        ann.deliver(PROJECTS.block("SET spare = :device"), about("ann"));
+        ann.deliver(PAGE.block("SET spare = :device"), about("ann"));
     }
 
     @AfterEach
@@ -133,7 +131,7 @@ final class ProjectsGuideTest {
         bob.assertForbidden(REQUEST, about("cat"));
         bob.assertForbidden(MAKE_OWNER, about("bob"));
 
-        ann.deliver(LINKS.block("DELETE FROM invitations"), about("ann"));
+        ann.deliver(PAGE.block("DELETE FROM invitations"), about("ann"));
         ann.deliver(INVITE.replace(":secret", "'another'"), about("ann"));
         request(workplace.appOf("cat"), "cat");
         assertThat(workplace.run(MEMBERS)).containsExactly("ann", "bob");
@@ -153,7 +151,7 @@ final class ProjectsGuideTest {
         ann.deliver(INVITE, about("ann"));
 
         try (DittoQueryResult deleted =
-                ann.ditto().store.execute(ACCOUNTS.block("DELETE FROM accounts"), about("ann"))) {
+                ann.ditto().store.execute(PAGE.block("DELETE FROM accounts"), about("ann"))) {
             var synced = ann.ditto()
                     .getSync()
                     .whenSyncedToServer(deleted.getCommitId())
@@ -164,8 +162,8 @@ final class ProjectsGuideTest {
         List.of("projects", "members", "invitations", "accounts").forEach(name -> ann.await("SELECT _id FROM " + name));
         ann.assertForbidden(CREATE_ACCOUNT, about("ann"));
 
-        Wait.until(() -> ada.rows(ACCOUNTS.block("SELECT DISTINCT"), about("ann")), List.of("ann")::equals);
-        ada.deliver(ACCOUNTS.block("DELETE FROM projects"), about("ann"));
+        Wait.until(() -> ada.rows(PAGE.block("SELECT DISTINCT m._id.user"), about("ann")), List.of("ann")::equals);
+        ada.deliver(PAGE.block("DELETE FROM projects"), about("ann"));
         assertThat(workplace.run(TITLES)).containsExactly("Bridge");
         assertThat(workplace.run("SELECT _id.user FROM members")).containsExactly("bob");
         assertThat(workplace.run("SELECT _id FROM invitations")).isEmpty();
@@ -186,9 +184,9 @@ final class ProjectsGuideTest {
     }
 
     private void create(String title) {
-        String pick = PROJECTS.block("spare = :device LIMIT 1").replace("_id.project", "_id.project.id");
+        String pick = PAGE.block("spare = :device LIMIT 1").replace("_id.project", "_id.project.id");
         String id = ann.rows(pick, about("ann")).getFirst();
-        ann.write(PROJECTS.block("INSERT INTO projects"), Map.of("project", project(id), "title", title));
+        ann.write(PAGE.block("INSERT INTO projects"), Map.of("project", project(id), "title", title));
     }
 
     private void createWithBob() {

@@ -23,7 +23,7 @@ final class SharingPatternTest {
     private static final String SHARE_WITH_TEAM = SHARE.replace("'user': 'bob'", "'team': 'north'");
     private static final String SHARE_OTHER_JOB = SHARE.replace("7", "8");
     private static final String END_SHARE = PAGE.block("UPDATE members");
-    private static final String JOIN_TEAM = PAGE.block("INSERT INTO staff");
+    private static final String JOIN_TEAM = PAGE.block("INSERT INTO staff DOCUMENTS ({'_id': {'team': 'north'");
     private static final String JOBS = "SELECT text FROM jobs ORDER BY _id";
 
     private Workplace workplace;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Follows the guide's page on shares that begin and end at a time. */
 @Tag("slow")
 final class TimedSharesGuideTest {
-    private static final GuidePage PAGE = new GuidePage(Path.of("../../docs/guide/timed-shares.md"));
+    private static final GuidePage PAGE = new GuidePage(Path.of("../../docs/guide/permission-recipes.md"));
     private static final String JOBS = "SELECT _id.id FROM jobs ORDER BY _id";
     private static final long HOUR_MS = 3_600_000;
     private static final long SOON_MS = 3_000;
@@ -26,7 +26,7 @@ final class TimedSharesGuideTest {
 
     @BeforeEach
     void start(@TempDir Path folder) throws IOException {
-        workplace = new Workplace(folder, PAGE.permissions());
+        workplace = new Workplace(folder, PAGE.block("onDuty"));
         workplace.run("INSERT INTO staff DOCUMENTS ({'_id': {'user': 'ann'}}), ({'_id': {'user': 'bob'}})");
         ann = workplace.appOf("ann");
         bob = workplace.appOf("bob");
