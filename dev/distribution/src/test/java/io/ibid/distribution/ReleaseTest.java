@@ -55,7 +55,8 @@ class ReleaseTest {
     @Test
     void every_file_has_its_checksum_and_is_documented() throws Exception {
         String verified = new Command(folder, "sh", "-c", "cd \"$0\" && sha256sum -c SHA256SUMS", release).output();
-        String page = Files.readString(archive.home().resolve("docs/guide/install.md")) + Files.readString(archive.home().resolve("docs/reference/packaging.md"));
+        String page = Files.readString(archive.home().resolve("docs/guide/install.md"))
+                + Files.readString(archive.home().resolve("docs/reference/packaging.md"));
         assertThat(release.toFile().list())
                 .filteredOn(name -> !name.equals("SHA256SUMS"))
                 .hasSize(16)

@@ -56,6 +56,35 @@ final class GuideTest {
 
     @Test
     @Tag("long")
+    void a_job_reaches_bob_while_ann_shares_it() throws Exception {
+        read("sharing.md");
+        String ann = "127.0.0.1:" + FreePort.choose();
+        String bob = "127.0.0.1:" + FreePort.choose();
+        lines.replaceAll(line -> line.replace("127.0.0.1:4082", ann)
+                .replace("127.0.0.1:4083", bob)
+                .replace("ibid dql", "ibid dql --api-key my-first-api-key"));
+        List<String> json = lines.subList(lines.indexOf("```json") + 1, lines.size());
+        Files.write(folder.resolve("permissions.json"), json.subList(0, json.indexOf("```")));
+        run("ibid example logins ").says("listening");
+        run("ibid serve ").says("ready http=");
+        run("staff:ann").says("ready");
+        run("staff:bob").says("ready");
+
+        for (String collection : List.of("staff", "jobs", "members")) {
+            output(command("INSERT INTO " + collection));
+        }
+        awaitOutput(command("SELECT title"), "Fix the roof");
+
+        String endShare = lines.stream()
+                .filter(line -> line.startsWith("UPDATE members"))
+                .findFirst()
+                .orElseThrow();
+        output(command("INSERT INTO members").replaceFirst("INSERT[^\"]*", endShare));
+        awaitOutput(command("SELECT title").replace("title", "COUNT(*) AS jobs") + " --format json", "{\"jobs\":0}");
+    }
+
+    @Test
+    @Tag("long")
     void notes_and_photos_reach_only_the_own_team() throws Exception {
         read("logins.md");
         read("java.md");

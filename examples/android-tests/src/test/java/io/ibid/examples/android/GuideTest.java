@@ -23,7 +23,10 @@ class GuideTest {
                 sources.append(withoutIndentation(Files.readString(source)));
             }
         }
-        assertThat(blocks("kotlin")).isNotEmpty().map(GuideTest::withoutIndentation).allMatch(sources.toString()::contains);
+        assertThat(blocks("kotlin"))
+                .isNotEmpty()
+                .map(GuideTest::withoutIndentation)
+                .allMatch(sources.toString()::contains);
     }
 
     @Test

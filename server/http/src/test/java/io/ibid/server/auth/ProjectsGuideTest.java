@@ -150,8 +150,7 @@ final class ProjectsGuideTest {
         create("Diary");
         ann.deliver(INVITE, about("ann"));
 
-        try (DittoQueryResult deleted =
-                ann.ditto().store.execute(PAGE.block("DELETE FROM accounts"), about("ann"))) {
+        try (DittoQueryResult deleted = ann.ditto().store.execute(PAGE.block("DELETE FROM accounts"), about("ann"))) {
             var synced = ann.ditto()
                     .getSync()
                     .whenSyncedToServer(deleted.getCommitId())
