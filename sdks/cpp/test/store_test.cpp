@@ -15,10 +15,10 @@ TEST_CASE("every code of the shared table has its category") {
                                                              {"Unsupported", ErrorCategory::Unsupported},
                                                              {"Validation", ErrorCategory::Validation}};
     std::ifstream table(std::getenv("IBID_ERROR_CODES"));
-    std::string code, category, reason;
+    std::string code, category, rest;
     std::getline(table, code);
     int rows = 0;
-    for (; table >> code >> category >> reason; rows++) {
+    for (; std::getline(table >> code >> category, rest); rows++) {
         CAPTURE(code);
         CHECK(DittoError("", code).category() == categories.at(category));
     }

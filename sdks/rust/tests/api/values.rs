@@ -92,7 +92,7 @@ fn errors_of_values_name_the_field() {
 fn every_error_code_has_a_kind_of_its_category() {
     let table = std::fs::read_to_string("../../hosts/native/error-codes.tsv").unwrap();
     for row in table.lines().skip(1) {
-        let [code, category, _] = row.split('\t').collect::<Vec<_>>()[..] else { panic!("{row} is no row") };
+        let [code, category, ..] = row.split('\t').collect::<Vec<_>>()[..] else { panic!("{row} is no row") };
         let error: DittoError = serde_json::from_value(json!({"code": code, "message": ""})).unwrap();
         let kind = format!("{:?}", error.kind());
         let names = match category {

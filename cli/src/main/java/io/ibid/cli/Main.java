@@ -111,7 +111,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         })
 public final class Main implements Runnable {
     /** The commands that need the sources and the build. */
-    private static final List<Class<?>> CHECKOUT_COMMANDS =
+    static final List<Class<?>> CHECKOUT_COMMANDS =
             List.of(PackageCommand.class, InstallCommand.class, TestCommand.class);
 
     @CommandLine.Option(

@@ -44,6 +44,7 @@ class DittoExceptionTest {
             rows.add(String.join("\t", code.text(), category, reason(exception)));
         }
         assertThat(Files.readAllLines(Checkout.ROOT.resolve("hosts/native/error-codes.tsv")))
+                .map(row -> String.join("\t", List.of(row.split("\t")).subList(0, 3)))
                 .containsExactlyInAnyOrderElementsOf(rows);
     }
 }

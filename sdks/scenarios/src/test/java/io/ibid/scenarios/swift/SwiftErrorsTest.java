@@ -24,6 +24,7 @@ final class SwiftErrorsTest {
                         .toLowerCase(Locale.ROOT))
                 .containsExactlyInAnyOrderElementsOf(table.stream()
                         .skip(1)
+                        .map(row -> String.join("\t", List.of(row.split("\t")).subList(0, 3)))
                         .map(row -> row.toLowerCase(Locale.ROOT))
                         .toList());
     }

@@ -1,6 +1,6 @@
 # Served as JSON at /openapi.json. OpenApiTest compares this file with the route table, and sends its examples to a server in the order
 # in which they stand here. `&name` labels a node, `*name` repeats it, and `<<: *name` copies its members.
-# OpenApiTest also generates the table of routes in docs/reference/http.md from this file.
+# RoutesReferenceTest generates the table of routes in docs/reference/http.md from this file.
 openapi: 3.0.3
 info:
   title: Ibid HTTP API

@@ -36,7 +36,7 @@ class SettingsReferenceTest {
         }
         assertThat(descriptions).as("descriptions without a parameter").isEmpty();
         new GeneratedFile("docs/reference/settings.md", getClass())
-                .checkTable("| Name | Default | Values | Takes effect | What it does |", rows);
+                .checkTable(List.of("Name", "Default", "Values", "Takes effect", "What it does"), rows);
     }
 
     @Test

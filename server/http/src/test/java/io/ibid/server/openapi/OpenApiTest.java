@@ -16,7 +16,6 @@ import io.ibid.server.ServerOptions;
 import io.ibid.server.auth.TestDevice;
 import io.ibid.server.openapi.ApiDocument.Operation;
 import io.ibid.server.routing.Role;
-import io.ibid.testkit.GeneratedFile;
 import io.ibid.testkit.Wait;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
@@ -64,26 +63,6 @@ final class OpenApiTest {
                 .containsExactlyInAnyOrderElementsOf(served);
         assertThat(operations).map(Operation::id).doesNotHaveDuplicates();
         assertThat(operations).allMatch(operation -> operation.isSecured() == (operation.role() != Role.NONE));
-    }
-
-    @Test
-    void the_table_of_the_manual_is_generated_from_the_document() throws Exception {
-        List<List<String>> rows = client.document.operationsWithDemo().stream()
-                .filter(operation -> !operation.node().at("/tags/0").asText().equals("aliases"))
-                .map(OpenApiTest::rowOfManual)
-                .toList();
-        new GeneratedFile("docs/reference/http.md", getClass()).checkTable("| Route | Least role | Purpose |", rows);
-    }
-
-    private static List<String> rowOfManual(Operation operation) {
-        assertThat(operation.node().has("x-manual"))
-                .as("%s has x-manual in openapi.yaml", operation)
-                .isTrue();
-        String link = ("../" + operation.node().get("x-manual").asText())
-                .replace("../reference/http.md", "")
-                .replace("../reference/", "");
-        String purpose = "[" + operation.node().required("summary").asText() + "](" + link + ")";
-        return List.of("`" + operation + "`", "`" + operation.role().text() + "`", purpose);
     }
 
     @Test

@@ -1,0 +1,131 @@
+package io.ibid.cli;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.cli.terminal.Installation;
+import io.ibid.testkit.GeneratedFile;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Generates each command's description, examples and options in docs/reference/commands.md from its help. */
+class CommandsReferenceTest {
+    /** Picocli's own command, and those for contributors. */
+    private static final Set<String> UNLISTED = Set.of("help", "test", "simulate", "bench");
+
+    /** An option that this many commands describe alike is listed only once. */
+    private static final int SHARING_COMMANDS_MIN = 3;
+
+    private record ArgumentRow(String name, String syntax, String meaning) {
+        static ArgumentRow of(ArgSpec argument) {
+            String meaning = HelpAsMarkdown.cell(argument.description());
+            if (!(argument instanceof OptionSpec option)) {
+                String label = argument.paramLabel() + (argument.isMultiValue() ? "…" : "");
+                return new ArgumentRow(label, argument.required() ? label : "[" + label + "]", meaning);
+            }
+            String value = option.arity().max() == 0 ? "" : " " + option.paramLabel();
+            boolean isRequired = option.required() && option.group() == null;
+            return new ArgumentRow(
+                    option.longestName(),
+                    String.join(", ", option.names()) + value,
+                    meaning + (isRequired ? " Required." : ""));
+        }
+    }
+
+    @Test
+    void the_page_has_every_command_with_its_options() throws IOException {
+        List<CommandSpec> commands = Main.commandLine(Map.of()).getSubcommands().values().stream()
+                .map(CommandLine::getCommandSpec)
+                .filter(command -> !UNLISTED.contains(command.name()))
+                .toList();
+        Map<ArgumentRow, List<String>> shared = sharedOptions(commands);
+        List<List<String>> rows = new ArrayList<>();
+        shared.forEach((option, users) ->
+                rows.add(List.of(code(option.syntax()), option.meaning(), String.join(", ", users))));
+        Map<String, List<String>> parts = new HashMap<>();
+        parts.put("shared-options", GeneratedFile.table(List.of("Option", "Meaning", "Commands"), rows));
+        commands.forEach(command -> parts.put(command.name(), section(command, shared.keySet())));
+
+        new GeneratedFile("docs/reference/commands.md", getClass()).checkParts(parts);
+    }
+
+    @Test
+    void help_that_looks_like_markup_becomes_code() {
+        assertThat(HelpAsMarkdown.cell("Use ssl.* (or --ca),", "IBID_URL or s3://BUCKET[/PREFIX]."))
+                .isEqualTo("Use `ssl.*` (or `--ca`), `IBID_URL` or `s3://BUCKET[/PREFIX]`.");
+    }
+
+    /** Returns the names of the commands that have each shared option. */
+    private static Map<ArgumentRow, List<String>> sharedOptions(List<CommandSpec> commands) {
+        Map<ArgumentRow, List<String>> users = new TreeMap<>(Comparator.comparing(ArgumentRow::toString));
+        for (CommandSpec command : commands) {
+            options(command)
+                    .forEach(option -> users.computeIfAbsent(option, unused -> new ArrayList<>())
+                            .add(command.name()));
+        }
+        users.values().removeIf(names -> names.size() < SHARING_COMMANDS_MIN);
+        return users;
+    }
+
+    private static Stream<ArgumentRow> options(CommandSpec command) {
+        if (ConfigurationReferenceTest.COMMANDS.contains(command.name())) {
+            return Stream.empty();
+        }
+        return command.options().stream()
+                .filter(option -> !option.usageHelp() && !option.hidden())
+                .map(ArgumentRow::of)
+                .sorted(Comparator.comparing(ArgumentRow::name));
+    }
+
+    private static List<String> section(CommandSpec command, Set<ArgumentRow> shared) {
+        List<String> lines =
+                new ArrayList<>(HelpAsMarkdown.paragraph(command.usageMessage().description()));
+        lines.addAll(List.of("", "```sh"));
+        examples(command).forEach(lines::add);
+        lines.add("```");
+
+        List<List<String>> rows = new ArrayList<>();
+        Stream.concat(command.positionalParameters().stream().map(ArgumentRow::of), options(command))
+                .filter(argument -> !shared.contains(argument))
+                .forEach(argument -> rows.add(List.of(code(argument.syntax()), argument.meaning())));
+        String sharedNames = options(command)
+                .filter(shared::contains)
+                .map(option -> code(option.name()))
+                .collect(joining(", "));
+        if (!sharedNames.isEmpty()) {
+            rows.add(List.of("[Shared options](#shared-options)", sharedNames));
+        }
+        if (!rows.isEmpty()) {
+            lines.add("");
+            lines.addAll(GeneratedFile.table(List.of("Argument", "Meaning"), rows));
+        }
+        return lines;
+    }
+
+    /** The footer of the help indents its examples. Any other line of it becomes a comment. */
+    private static Stream<String> examples(CommandSpec command) {
+        boolean needsCheckout =
+                Main.CHECKOUT_COMMANDS.contains(command.userObject().getClass());
+        Installation installation = needsCheckout ? Installation.CHECKOUT : Installation.ARCHIVE;
+        return Stream.of(command.usageMessage().footer())
+                .flatMap(format -> format.formatted().lines())
+                .map(installation::adapt)
+                .map(line -> line.startsWith("  ") ? line.substring(2) : "# " + line);
+    }
+
+    private static String code(String text) {
+        return "`" + text + "`";
+    }
+}
