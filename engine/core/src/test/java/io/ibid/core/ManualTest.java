@@ -1,5 +1,6 @@
 package io.ibid.core;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -9,9 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Queue;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -23,7 +27,8 @@ import org.junit.jupiter.api.Test;
 class ManualTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path DOCS = ROOT.resolve("docs");
-    private static final Path DECISIONS = DOCS.resolve("internals/decisions");
+    private static final Path HOME = DOCS.resolve("README.md");
+    private static final Path DESIGN = DOCS.resolve("internals");
     private static final int LINE_CHARS_MAX = 160;
 
     private static final Pattern CODE_BLOCK = Pattern.compile("^ *```.*?^ *```", Pattern.DOTALL | Pattern.MULTILINE);
@@ -99,17 +104,27 @@ class ManualTest {
     }
 
     @Test
-    void the_index_lists_every_page() throws IOException {
-        Path index = DOCS.resolve("README.md");
-        List<Path> listed = Stream.concat(
-                        Page.read(index).links(),
-                        Page.read(DECISIONS.resolve("README.md"))
-                                .links()
-                                .filter(link -> link.target().startsWith(DECISIONS)))
-                .map(Link::target)
-                .toList();
-        assertThat(pages(DOCS).stream().map(Page::file).filter(page -> !listed.contains(page)))
-                .containsExactly(index);
+    void the_navigation_lists_every_page_for_users_once() throws IOException {
+        String items =
+                text(HOME).lines().filter(line -> line.strip().startsWith("- ")).collect(joining("\n"));
+        assertThat(Page.of(HOME, items).links().map(Link::target).filter(page -> page.startsWith(DOCS)))
+                .containsExactlyInAnyOrderElementsOf(files(DOCS, Set.of(".md")).stream()
+                        .filter(page -> !page.equals(HOME) && !page.startsWith(DESIGN))
+                        .toList());
+    }
+
+    @Test
+    void links_lead_from_the_home_page_to_every_design_page() throws IOException {
+        Set<Path> unreached = new HashSet<>(files(DESIGN, Set.of(".md")));
+        Queue<Path> unread = new ArrayDeque<>(List.of(HOME));
+        while (!unread.isEmpty()) {
+            for (Link link : Page.read(unread.remove()).links().toList()) {
+                if (unreached.remove(link.target())) {
+                    unread.add(link.target());
+                }
+            }
+        }
+        assertThat(unreached).isEmpty();
     }
 
     @Test
@@ -129,7 +144,7 @@ class ManualTest {
         String longest = "x".repeat(LINE_CHARS_MAX);
         Page page = Page.of(DOCS.resolve("planted.md"), """
                 Passed at commit 0ed8c346, with 1000000 defaced documents.
-                [a](README.md) [b](README.md#documentation) [c](README.md#nowhere) [d](nowhere.md) [e](https://example.com/x)
+                [a](README.md) [b](README.md#the-ibid-manual) [c](README.md#nowhere) [d](nowhere.md) [e](https://example.com/x)
                 ```
                 5ec0ffee [f](nowhere.md)
                 ```
