@@ -1,0 +1,50 @@
+"""Colours blocks of code."""
+
+from functools import cache
+
+from pygments import highlight
+from pygments.formatters import HtmlFormatter
+from pygments.lexer import Lexer, RegexLexer
+from pygments.lexers import TextLexer, get_lexer_by_name, get_lexer_for_filename
+from pygments.token import Comment, Generic, Keyword, Name, Number, String, Text
+from pygments.util import ClassNotFound
+
+ALIASES = {"svelte": "html", "Containerfile": "docker"}
+
+
+class DqlLexer(RegexLexer):
+    """DQL as the manual writes it: keywords in capitals, a result after an arrow, and an error after a cross."""
+
+    tokens = {  # noqa: RUF012 - Pygments declares the attribute
+        "root": [
+            (r"^→.*", Generic.Output),
+            (r"^✗.*", Generic.Error),
+            (r"--.*|/\*[\s\S]*?\*/", Comment),
+            (r"""(['"])(?:\\.|(?!\1).)*\1""", String),
+            (r"\B:[a-zA-Z_]\w*", Name.Constant),
+            (r"(?:[A-Z][A-Z_]+|true|false|null)\b", Keyword),
+            (r"\d[\w.]*", Number),
+            (r"\w+(?=\()", Name.Function),
+            (r"`[^`]*`|\w+|[\s\S]", Text),
+        ]
+    }
+
+
+@cache
+def lexer_for(language: str) -> Lexer:
+    """Takes the name or the file extension of a language. An unknown language is plain text, as on GitHub."""
+    if language == "dql":
+        return DqlLexer()
+    try:
+        return get_lexer_by_name(ALIASES.get(language, language))
+    except ClassNotFound:
+        try:
+            return get_lexer_for_filename(f"code.{language}")
+        except ClassNotFound:
+            return TextLexer()
+
+
+def code_block(code: str, info: str) -> str:
+    """Returns the HTML of a fenced block with an info string such as `rust,no_run`."""
+    html = highlight(code, lexer_for(info.partition(",")[0].strip()), HtmlFormatter(wrapcode=True))
+    return html.replace("\t", "&#9;")  # the generator would expand the tabs
