@@ -12,8 +12,10 @@ explain_package() {
 Usage: ./ibid package [--out DIR] [--all | --maven | --npm | --native | --sdk NAME] [--target PLATFORM]... [--linked]
 Build files of a release, and print their paths. By default these are ibid-VERSION.tar.gz
 and ibid-VERSION.zip, which hold the command line, the server, the manual and the examples.
+With Python 3.11 or newer, they hold the manual also as a site.
   --out DIR    The folder for the files, created when absent. Default: the current folder.
-  --all        Build every file of a release, its SBOM and SHA256SUMS. Needs all that the others need.
+  --all        Build every file of a release, its SBOM and SHA256SUMS. Needs all that the others need,
+               and Python. The site in its archives has the API references.
   --maven      Build the Maven repository of the libraries for Java, Kotlin and Android.
   --npm        Build the package for browsers and Node. Needs Node and npm.
   --native     Build the library for C. Needs a C compiler. On Linux x64 it is a native image, which
@@ -44,7 +46,7 @@ END
 # Carries out the command $1, package or install, with its options.
 run_package_command() {
   local command=$1 option value kind= folder= sdk= targets=() is_linked=
-  local version staging=$home/package/files natives=$home/package/natives host= platforms=
+  local version staging=$home/package/files natives=$home/package/natives site=$home/package/site host= platforms=
   shift
   while [ $# -gt 0 ]; do
     option=$1 value=
@@ -148,6 +150,8 @@ missing_for_release() {
   local name
   missing_programs tar gzip sha256sum
   missing_for_npm
+  # shellcheck source=../site/docs.sh
+  . "$root/dev/site/docs.sh" && missing_for_site
   for name in $(sdk_names); do missing_for_sdk "$name" | sed "s/\$/ (for the SDK $name)/"; done
 }
 
@@ -230,6 +234,9 @@ stage_folder() {
   if tar --version 2>/dev/null | grep -q GNU; then options=(--sort=name --owner=0 --group=0 --numeric-owner --mode=go=rX); fi
   COPYFILE_DISABLE=1 tar -c -z -f "$staging/$2" ${options[@]+"${options[@]}"} -C "${1%/*}" "${1##*/}" || abort "cannot write $staging/$2"
 }
+
+# Builds the site for the archives, with these options of ./ibid docs.
+build_site() { "$root/ibid" docs --out "$site" "$@" >/dev/null 9>&-; }
 
 stage_archives() { stage "$root/dev/distribution/target/fast/ibid-$version".{tar.gz,zip}; }
 
@@ -319,7 +326,7 @@ deliver() {
     mv -f "$folder/$name.partial" "$folder/$name" || abort "cannot write $folder/$name"
     echo "$folder/$name"
   done
-  rm -rf "$staging" "$natives" "$home/package/ibid-maven"
+  rm -rf "$staging" "$natives" "$site" "$home/package/ibid-maven"
 }
 
 # --- The commands ---------------------------------------------------------------------------------------------------
@@ -330,7 +337,11 @@ announce() { [ -t 2 ] || echo "$1" >&2; }
 package_archives() {
   begin_package
   announce "building the archives, which takes a minute or two"
-  build_release -Parchive -pl dev/distribution -am package
+  if ! build_site 2>"$home/site.log"; then
+    rm -rf "$site"
+    echo "warning: the archives get the manual only as Markdown, because $(sed -n '$s/^error: //p' "$home/site.log"). See $home/site.log" >&2
+  fi
+  build_release -Dibid.site="$site" -Parchive -pl dev/distribution -am package
   stage_archives
   deliver
 }
@@ -398,10 +409,12 @@ package_all() {
   require --all "$(missing_for_release)"
   require_library_tools
   begin_package
-  steps=$((3 + $(wc -w <<<"$platforms") + $(sdk_names | wc -l)))
+  steps=$((4 + $(wc -w <<<"$platforms") + $(sdk_names | wc -l)))
+  next_step "building the site with the API references"
+  build_site --strict --api || abort "a release needs its site; fix the error above"
   next_step "building the archives, the libraries, the Wasm and the SBOM"
   deploy_with_maven "$home/package/ibid-maven" -Parchive,libraries,npm,native,sbom -pl dev/distribution,hosts/wasm,hosts/native,$LIBRARY_MODULES -am \
-    cyclonedx:makeAggregateBom
+    -Dibid.site="$site" cyclonedx:makeAggregateBom
   stage_archives
   stage_repository
   stage "$root/target/fast/ibid-$version.cdx.json"

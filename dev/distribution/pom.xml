@@ -13,6 +13,8 @@
 
   <properties>
     <ibid.reads>docs examples CHANGELOG.md LICENSE</ibid.reads>
+    <!-- ./ibid package names the folder of the built site. An archive that Maven builds by itself has none. -->
+    <ibid.site>${project.build.directory}/no-site</ibid.site>
     <ibid.test.jvms>1</ibid.test.jvms>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

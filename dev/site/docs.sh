@@ -13,7 +13,7 @@ The first run downloads the generator from PyPI. Run it again after you have cha
   --api              Add the API references of the SDKs whose tools are installed. Takes minutes.
   --strict           Fail if a link is dead, instead of warning.
   --site-url URL     The address at which you will publish the site.
-  --sources-url URL  The address of the repository's root on the web, for links to its folders.
+  --sources-url URL  The address of the repository's root on the web, for links to its code.
 
 Example: ./ibid docs
 END

@@ -93,6 +93,7 @@ def generate(work: Path, settings: dict[str, object]) -> None:
 
 
 def add_assets(assets: Path) -> None:
+    shutil.rmtree(assets / "stylesheets/classic")  # the other variant of the theme
     shutil.copy(LOGO, assets)
     shutil.copy(HERE / "manual.css", assets)
     (worker,) = assets.glob("javascripts/workers/*.js")

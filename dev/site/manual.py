@@ -1,4 +1,4 @@
-"""Collects the pages of the site: docs/README.md, and every file of the repository that links reach from there."""
+"""Collects the pages of the site: docs/README.md, and the files of the repository that links reach from there."""
 
 import json
 import os
@@ -102,8 +102,16 @@ class Manual:
     def _link(self, page: Path) -> None:
         for kind, attribute in ("link", "href"), ("image", "src"):
             for node in nodes(self._pages[page], kind):
-                if address := self._follow(page, str(node.attrs.pop(attribute))):
+                link = str(node.attrs.pop(attribute))
+                if address := self._follow(page, link):
                     node.attrs[attribute] = address
+                else:
+                    node.attrs["title"] = f"{os.path.relpath(page.parent / link, self._root)} in the sources"
+
+    def _shows(self, target: Path, linked_from: Path) -> bool:
+        """Code becomes a page only if users read it: it is an example, or a page of the menu links to it."""
+        is_for_users = linked_from in self._listed or target.is_relative_to(self._root / "examples")
+        return target.is_file() and (is_for_users or target.suffix in {".md", *PICTURES})
 
     def _follow(self, page: Path, link: str) -> str | None:
         """Adds the target of a link to the site, and returns its address. A link without an address becomes text."""
@@ -116,7 +124,7 @@ class Manual:
             return None
         if (target / "README.md").exists():
             target /= "README.md"
-        if target.is_dir():
+        if not self._shows(target, linked_from=page):
             return self._sources_url and f"{self._sources_url.rstrip('/')}/{quote(str(target.relative_to(self._root)))}"
         address = quote(os.path.relpath(self._place(target), self._place(page).parent))
         if target.suffix in PICTURES:

@@ -74,6 +74,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         subcommands = {
             DemoCommand.class,
             NewCommand.class,
+            DocsCommand.class,
             ServeCommand.class,
             PeerCommand.class,
             DqlCommand.class,

@@ -2,11 +2,11 @@ package io.ibid.cli.scaffold;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ibid.cli.terminal.Installation;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,24 +16,14 @@ import java.util.List;
 record IbidHome(Path root) {
     static final boolean IS_WINDOWS = File.separatorChar == '\\';
 
-    /** The launcher of a clone names it, and tests set {@code ibid.home}. An archive has this class in {@code lib}. */
     static IbidHome ofThisProcess() throws IOException {
-        String named = System.getProperty("ibid.home", System.getProperty("ibid.checkout"));
-        Path root = named == null ? ownJar().resolve("../..").normalize() : Path.of(named);
+        Path root = Installation.root();
         IbidHome home = new IbidHome(root.toRealPath());
         if (!Files.isDirectory(home.examples()) || !Files.isDirectory(home.manual())) {
             throw CommandFailure.failure(
                     "the templates need the folders examples and docs in " + root + "; unpack the whole archive");
         }
         return home;
-    }
-
-    private static Path ownJar() {
-        return Path.of(URI.create(IbidHome.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toString()));
     }
 
     Path examples() {

@@ -1,5 +1,8 @@
 package io.ibid.cli.terminal;
 
+import java.net.URI;
+import java.nio.file.Path;
+
 /** How the command line is installed. */
 public enum Installation {
     /** A checkout of the sources, with benchmarks, the simulator and the build. */
@@ -18,6 +21,16 @@ public enum Installation {
 
     Installation(String program) {
         this.program = program;
+    }
+
+    /** The launcher of a clone names its folder, and tests set {@code ibid.home}. An archive has this class in {@code lib}. */
+    public static Path root() {
+        String named = System.getProperty("ibid.home", System.getProperty("ibid.checkout"));
+        return named == null ? ownJar().resolve("../..").normalize() : Path.of(named);
+    }
+
+    private static Path ownJar() {
+        return Path.of(URI.create(Installation.class.getProtectionDomain().getCodeSource().getLocation().toString()));
     }
 
     /** Returns what the user types to run a command. */

@@ -42,6 +42,7 @@ enum LongPart {
     KILLS("KillTest|FaultsTest", "kills and other faults of real processes"),
     PROCESSES("/acceptance/processes/", "large changes, full disks and damaged folders"),
     CONSOLE("/acceptance/console/", "the console in a browser, also with a million documents"),
+    SITE("/acceptance/manual/", "the site of the manual in a browser, from a server and from files"),
     ANDROID("android", "the Android example under Robolectric, and built by Gradle and R8"),
     RADIO("^hosts/bluez/", "Bluetooth LE on real BlueZ, in a virtual machine"),
     ARCHIVES("^dev/distribution/", "the archives and the libraries of a fresh clone, and an app on GraalVM"),
@@ -72,6 +73,7 @@ enum LongPart {
             covered("^server/(http|transfer)/|^cli/|^examples/", REST, SHOP),
             covered("^server/cluster/", CLUSTER),
             covered("^server/postgres/", POSTGRES),
+            covered("^dev/site/", SITE),
             covered("^dev/bench/", BENCH),
             covered("^dev/targets/", WINDOWS, ARM, TARGETS, SWIFT, WEB),
             covered("^dev/distribution/|(^|/)pom[.]xml$", ARCHIVES));
