@@ -55,5 +55,5 @@ run_docs() {
   take_lock site-tools
   install_site_tools "$home/site-tools"
   drop_lock
-  PYTHONPYCACHEPREFIX=$home/site-tools/bytecode exec "$home/site-tools/bin/python" "$root/dev/site/main.py" "$@"
+  exec "$home/site-tools/bin/python" "$root/dev/site/main.py" "$@"
 }

@@ -67,7 +67,7 @@ class Manual:
             if file.suffix != ".md":
                 text = f"# `{file.relative_to(self._root)}`\n~~~~~~~~{file.name.rpartition('.')[2]}\n{text}"
             elif file == self._docs / "reference/api.md":
-                text = re.sub(r"`api/(\w+)/`", self._reference_link, text)
+                text = re.sub(r"`api/([\w-]+)/`", self._reference_link, text)
             self._pages[file] = parse(text)
             self._unlinked.append(file)
         return self._pages[file]

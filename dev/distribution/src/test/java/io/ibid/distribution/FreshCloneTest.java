@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,6 +65,15 @@ class FreshCloneTest {
                 Files.createSymbolicLink(to.resolve(entry.getFileName()), entry);
             }
         }
+    }
+
+    @Test
+    void the_archive_has_the_site() throws Exception {
+        Programs.requireSitePython();
+        Archive archive = Archive.unpack(archives, folder, runtime);
+        Path home = archive.home().toRealPath().resolve("site/index.html");
+        assertThat(archive.ibid(folder, "docs").output()).isEqualTo(home.toUri() + "\n");
+        assertThat(home.resolveSibling("search.js")).isNotEmptyFile();
     }
 
     @Test

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Reads({
     "ibid",
     ".ci/test.sh",
+    "dev/site/docs.sh",
     "dev/suite/src/main",
     "dev/distribution/package.sh",
     "dev/distribution/template.sh",
@@ -228,8 +229,9 @@ class LauncherTest {
         writeScript(launcher.resolveSibling("sdks/zig/package.sh"), "echo zig >\"$IBID_OUT/zig\"");
         Ended whole = run(environment, launcher, release);
         assertThat(whole.code()).as(whole.err()).isZero();
-        assertThat(whole.err()).contains("[1/6, ", "[6/6, ");
+        assertThat(whole.err()).contains("[1/7, ", "[7/7, ");
         assertThat(builds).hasContent("maven\nimage");
+assertThat(launcher.resolveSibling("docs-options")).content().contains("--strict --api");
         assertThat(out.toFile().list())
                 .containsExactlyInAnyOrder(
                         "ibid-1.2.tar.gz",
@@ -253,6 +255,25 @@ class LauncherTest {
     }
 
     @Test
+    void without_python_only_the_site_and_a_whole_release_are_refused() throws Exception {
+        Path jdk = fakeJdk(25);
+        Map<String, String> environment = withFakeMaven(jdk, Map.of());
+        Path launcher = fakeCheckoutOfARelease(jdk.resolve("bin"));
+        Files.writeString(launcher.resolveSibling("dev/site/docs.sh"), Files.readString(launcher().resolveSibling("dev/site/docs.sh")));
+        for (String version : List.of("3", "3.11", "3.12", "3.13", "3.14", "3.15")) {
+            writeScript(jdk.resolve("bin/python" + version), "exit 1");
+        }
+
+        assertThat(run(environment, launcher, "docs", "--help").out()).startsWith("Usage: ./ibid docs");
+        assertThat(run(environment, launcher, "docs").err()).startsWith("error: the site needs Python 3.11").contains("docs/README.md");
+        assertThat(run(environment, launcher, "package", "--all").err()).startsWith("error: package --all needs Python 3.11");
+        Ended archives = run(environment, launcher, "package");
+        assertThat(archives.code()).isZero();
+        assertThat(archives.err()).contains("only as Markdown, because the site needs Python 3.11");
+        assertThat(folder.resolve("ibid-1.2.zip")).exists();
+    }
+
+    @Test
     void a_release_adds_its_targets_to_this_machines_platform() throws Exception {
         Path jdk = fakeJdk(25);
         Map<String, String> environment = withFakeMaven(jdk, Map.of());
@@ -270,7 +291,7 @@ class LauncherTest {
                 "--target=windows-x64");
 
         assertThat(ended.code()).as(ended.err()).isZero();
-        assertThat(ended.err()).contains("[8/8, ", "the SDK go has no package for windows-x64");
+        assertThat(ended.err()).contains("[9/9, ", "the SDK go has no package for windows-x64");
         assertThat(launcher.resolveSibling("builds")).hasContent("maven\nimage\nlinked windows-x64\nimage");
         assertThat(folder.resolve("out").toFile().list())
                 .filteredOn(name -> name.contains("64"))
@@ -363,6 +384,9 @@ class LauncherTest {
         writeScript(
                 programs.resolve("node"), "[ \"$1\" = --version ] && echo v22.12.0 || touch target/ibid-sdk-1.2.tgz");
         writeScript(programs.resolve("npm"), "");
+        writeScript(launcher.resolveSibling("dev/site/docs.sh"), """
+            missing_for_site() { :; }
+            run_docs() { echo "$*" >"$root/docs-options"; }""");
         writeScript(launcher.resolveSibling("hosts/native/image/requirements.sh"), "check_image_requirements() { :; }");
         writeScript(
                 launcher.resolveSibling("hosts/native/image/archive.sh"),

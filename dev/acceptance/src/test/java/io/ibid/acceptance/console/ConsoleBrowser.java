@@ -2,7 +2,6 @@ package io.ibid.acceptance.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.testkit.Programs;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,8 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import java.util.regex.Pattern;
 import org.openqa.selenium.By;
 import org.openqa.selenium.ElementNotInteractableException;
@@ -25,8 +22,6 @@ import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
-import org.openqa.selenium.chrome.ChromeDriverService;
-import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
@@ -46,12 +41,6 @@ final class ConsoleBrowser implements AutoCloseable {
     /** Chromium logs every failed request. The views handle failed requests to the API themselves. */
     private static final Pattern FAILED_API_REQUEST =
             Pattern.compile("(?!\\S*/console/)http://127\\.0\\.0\\.1\\S* - Failed to load resource.*");
-
-    /**
-     * Held, because the level is lost with the logger. Selenium warns that it has no typed DevTools classes, which we
-     * do not use.
-     */
-    private static final Logger SELENIUM_LOG = Logger.getLogger("org.openqa.selenium");
 
     /** Finds a visible element by its text or label, in the open dialog if there is one. */
     private static final String FIND_BY_NAME = """
@@ -76,33 +65,9 @@ final class ConsoleBrowser implements AutoCloseable {
     private final ChromeDriver driver;
     private final Path downloads;
 
-    /**
-     * Both programs are named, so Selenium downloads nothing. The browser resolves no host name, so it reaches only
-     * 127.0.0.1.
-     */
     ConsoleBrowser(Path folder) {
-        SELENIUM_LOG.setLevel(Level.SEVERE);
         downloads = folder.resolve("downloads");
-        ChromeOptions options = new ChromeOptions()
-                .setBinary(Programs.require("chromium").toFile())
-                .addArguments(
-                        "--headless=new",
-                        "--no-sandbox", // the sandbox does not start as root, or in most containers
-                        "--disable-background-networking",
-                        "--disable-component-update",
-                        "--disable-dev-shm-usage",
-                        "--disable-gpu",
-                        "--disable-quic",
-                        "--disable-sync",
-                        "--no-first-run",
-                        "--no-proxy-server",
-                        "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
-                .setExperimentalOption("prefs", Map.of("download.default_directory", downloads.toString()));
-        options.setCapability("goog:loggingPrefs", Map.of(LogType.BROWSER, "SEVERE"));
-        ChromeDriverService service = new ChromeDriverService.Builder()
-                .usingDriverExecutable(Programs.require("chromedriver").toFile())
-                .build();
-        driver = new ChromeDriver(service, options);
+        driver = HeadlessChromium.start(downloads);
         driver.manage().timeouts().scriptTimeout(PATIENCE);
     }
 

@@ -1,0 +1,69 @@
+"""Small checkouts, with planted faults and with the Markdown in which the dialects differ."""
+
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from unittest import TestCase
+
+from manual import Manual
+from rendering import parse, render
+
+
+class RenderingTest(TestCase):
+    def test_anchors_are_those_of_github(self) -> None:
+        page = render(parse("# C# & `a_b`\n## Again\n## Again"))
+        assert all(anchor in page for anchor in ("{#c--a_b}", "{#again}", "{#again-1}"))
+
+    def test_lists_and_tables_are_those_of_github(self) -> None:
+        assert render(parse("text\n- a\n  - b")).count("<ul>") == 2
+        assert "</div>\n</li>" in render(parse("1. a\n   ```sh\n   b\n   ```\n2. c"))
+        assert ">a | b</code>" in render(parse("| x |\n|---|\n| `a \\| b` |"))
+
+    def test_dql_and_the_attributes_of_rust_are_highlighted(self) -> None:
+        assert '<span class="k">EVICT</span>' in render(parse("```dql\nEVICT FROM cars\n```"))
+        assert '<span class="k">fn</span>' in render(parse("```rust,no_run\nfn main() {}\n```"))
+
+    def test_each_open_block_begins_a_set_of_tabs(self) -> None:
+        closed = "<details><summary>Go</summary>\n\n`</details>`\n\n</details>\n"
+        tabs = closed.replace("<details>", "<details open>") + closed
+        page = render(parse(f"{closed}\ntext\n\n{tabs}{tabs}"))
+        assert (page.count("<details"), page.count("tabbed-set"), page.count("<label")) == (1, 2, 4)
+
+
+class LinkTest(TestCase):
+    def setUp(self) -> None:
+        self.root = Path(self.enterContext(TemporaryDirectory())).resolve()
+
+    def read(self, files: dict[str, str], sources_url: str | None = None) -> Manual:
+        for name, text in files.items():
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.root / name).write_text(text)
+        manual = Manual(self.root, sources_url, ["java"])
+        manual.write(self.root / "out")
+        return manual
+
+    def written(self, page: str) -> str:
+        return (self.root / "out" / page).read_text()
+
+    def test_dead_links_are_named(self) -> None:
+        assert self.read({"docs/README.md": "# A\n[a](#a) [b](#b) [c](c.md)"}).dead_links == [
+            "docs/README.md: the link #b leads to no heading",
+            "docs/README.md: the link c.md leads to no file",
+        ]
+
+    def test_the_lists_of_the_home_page_are_the_menu(self) -> None:
+        manual = self.read({"docs/README.md": "## Part\n- Group\n  - [News](../NEWS.md)", "NEWS.md": ""})
+        assert manual.menu[1:] == [{"Part": [{"Group": [{"News": "source/NEWS.md"}]}]}]
+
+    def test_an_example_is_a_page_and_other_code_stays_in_the_repository(self) -> None:
+        files = {"docs/README.md": "[a](../examples/a.txt) [b](../b.c)", "examples/a.txt": "<b>", "b.c": ""}
+        self.read(files)
+        assert 'href="source/examples/a.txt.html"' in self.written("index.md")
+        assert "&lt;b&gt;" in self.written("source/examples/a.txt.md")
+        assert '<a title="b.c in the sources">' in self.written("index.md")
+        self.read(files, "https://example.com/tree/")
+        assert 'href="https://example.com/tree/b.c"' in self.written("index.md")
+
+    def test_only_a_built_reference_is_linked(self) -> None:
+        self.read({"docs/README.md": "[a](reference/api.md)", "docs/reference/api.md": "`api/java/` `api/go/`"})
+        assert "api/java/index.html" in self.written("reference/api.md")
+        assert "api/go/index.html" not in self.written("reference/api.md")
