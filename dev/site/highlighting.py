@@ -5,11 +5,13 @@ from functools import cache
 from pygments import highlight
 from pygments.formatters import HtmlFormatter
 from pygments.lexer import Lexer, RegexLexer
-from pygments.lexers import TextLexer, get_lexer_by_name, get_lexer_for_filename
+from pygments.lexers import get_lexer_by_name
+from pygments.lexers.shell import BashSessionLexer
+from pygments.lexers.special import TextLexer
 from pygments.token import Comment, Generic, Keyword, Name, Number, String, Text
 from pygments.util import ClassNotFound
 
-ALIASES = {"svelte": "html", "Containerfile": "docker"}
+ALIASES = {"Containerfile": "docker", "h": "c", "kt": "kotlin", "kts": "kotlin", "mjs": "js", "svelte": "html"}
 
 
 class DqlLexer(RegexLexer):
@@ -17,7 +19,7 @@ class DqlLexer(RegexLexer):
 
     tokens = {  # noqa: RUF012 - Pygments declares the attribute
         "root": [
-            (r"^→.*", Generic.Output),
+            (r"^[→∅].*", Generic.Output),
             (r"^✗.*", Generic.Error),
             (r"--.*|/\*[\s\S]*?\*/", Comment),
             (r"""(['"])(?:\\.|(?!\1).)*\1""", String),
@@ -38,13 +40,12 @@ def lexer_for(language: str) -> Lexer:
     try:
         return get_lexer_by_name(ALIASES.get(language, language))
     except ClassNotFound:
-        try:
-            return get_lexer_for_filename(f"code.{language}")
-        except ClassNotFound:
-            return TextLexer()
+        return TextLexer()
 
 
 def code_block(code: str, info: str) -> str:
     """Returns the HTML of a fenced block with an info string such as `rust,no_run`."""
-    html = highlight(code, lexer_for(info.partition(",")[0].strip()), HtmlFormatter(wrapcode=True))
+    lexer = lexer_for(info.partition(",")[0].strip())
+    classes = "highlight plain" if isinstance(lexer, TextLexer | BashSessionLexer) else "highlight"
+    html = highlight(code, lexer, HtmlFormatter(wrapcode=True, cssclass=classes))
     return html.replace("\t", "&#9;")  # the generator would expand the tabs
