@@ -84,7 +84,7 @@ updates:
       go: { patterns: ["*"] }
 
   - package-ecosystem: pip
-    directory: /sdks/python
+    directories: [/dev/site, /sdks/python]
     schedule: { interval: monthly }
     groups:
       python: { patterns: ["*"] }

@@ -54,7 +54,8 @@ def render(tree: SyntaxTreeNode) -> str:
 def blocks(tree: SyntaxTreeNode) -> Iterator[str]:
     for block in tree.children:
         if block.type == "heading":
-            yield f"{'#' * int(block.tag[1])} {block[0].content} {{#{block.attrs['id']}}}\n"
+            title = re.sub(r"#$", "&#35;", block[0].content)  # the generator would drop the sign of C#
+            yield f"{'#' * int(block.tag[1])} {title} {{#{block.attrs['id']}}}\n"
         else:
             yield PARSER.renderer.render([highlighted(token) for token in block.to_tokens()], PARSER.options, {})
 

@@ -43,7 +43,10 @@ final class DocsCommand implements Callable<Integer> {
     @SuppressWarnings("UnusedVariable") // the launcher reads it
     private @Nullable String siteUrl;
 
-    @Option(names = "--sources-url", paramLabel = "URL", description = "In a clone: where the repository is on the web.")
+    @Option(
+            names = "--sources-url",
+            paramLabel = "URL",
+            description = "In a clone: where the repository is on the web.")
     @SuppressWarnings("UnusedVariable") // the launcher reads it
     private @Nullable String sourcesUrl;
 
@@ -63,7 +66,9 @@ final class DocsCommand implements Callable<Integer> {
             if (!Files.exists(page)) {
                 throw CommandFailure.failure("there is no manual in " + root + "; unpack the whole archive");
             }
-            Console.warning(line.getErr(), "this archive has the manual only as Markdown; ./ibid docs of a clone builds the site");
+            Console.warning(
+                    line.getErr(),
+                    "this archive has the manual only as Markdown; ./ibid docs of a clone builds the site");
         }
         line.getOut().println(page.toUri());
         return 0;

@@ -22,17 +22,20 @@ class DocsCommandTest {
         System.setProperty("ibid.home", archive.toString());
         assertThat(run(1, "docs")).contains("unpack the whole archive");
 
-        Path markdown = Files.createFile(Files.createDirectory(archive.resolve("docs")).resolve("README.md"));
+        Path markdown =
+                Files.createFile(Files.createDirectory(archive.resolve("docs")).resolve("README.md"));
         assertThat(run(0, "docs")).contains("only as Markdown", markdown.toUri().toString());
 
-        Path site = Files.createFile(Files.createDirectory(archive.resolve("site")).resolve("index.html"));
+        Path site =
+                Files.createFile(Files.createDirectory(archive.resolve("site")).resolve("index.html"));
         assertThat(run(0, "docs").strip()).isEqualTo(site.toUri().toString());
         assertThat(run(2, "docs", "--api")).contains("leave out the options");
     }
 
     private static String run(int code, String... arguments) {
         StringWriter output = new StringWriter();
-        assertThat(Main.run(new PrintWriter(output), new PrintWriter(output), arguments)).isEqualTo(code);
+        assertThat(Main.run(new PrintWriter(output), new PrintWriter(output), arguments))
+                .isEqualTo(code);
         return output.toString();
     }
 }

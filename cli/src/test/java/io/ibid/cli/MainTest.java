@@ -49,7 +49,7 @@ class MainTest {
                         "decrypt",
                         "demo",
                         "docs",
-"doctor",
+                        "doctor",
                         "dql",
                         "example",
                         "export",

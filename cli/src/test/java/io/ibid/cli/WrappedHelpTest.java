@@ -60,7 +60,8 @@ class WrappedHelpTest {
     /** The launcher explains these commands itself, so that their help needs no build. */
     @Test
     void the_launcher_explains_every_option_of_package_install_and_docs() throws IOException {
-        String script = Files.readString(Path.of("../dev/distribution/package.sh")) + Files.readString(Path.of("../dev/site/docs.sh"));
+        String script = Files.readString(Path.of("../dev/distribution/package.sh"))
+                + Files.readString(Path.of("../dev/site/docs.sh"));
         for (String name : List.of("package", "install", "docs")) {
             assertThat(IBID.getSubcommands().get(name).getCommandSpec().options())
                     .filteredOn(option -> !option.usageHelp())

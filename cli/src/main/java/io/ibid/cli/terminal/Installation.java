@@ -30,7 +30,11 @@ public enum Installation {
     }
 
     private static Path ownJar() {
-        return Path.of(URI.create(Installation.class.getProtectionDomain().getCodeSource().getLocation().toString()));
+        return Path.of(URI.create(Installation.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toString()));
     }
 
     /** Returns what the user types to run a command. */

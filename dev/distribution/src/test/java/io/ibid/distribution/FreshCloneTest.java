@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ibid.testkit.Programs;
-import io.ibid.testkit.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -111,7 +111,9 @@ public final class Programs {
     /** Requires a Python with which {@code ./ibid docs} can build the site. */
     public static void requireSitePython() throws IOException, InterruptedException {
         Path python = require("python3");
-        int code = Command.of(python, "-c", "import ensurepip, sys; sys.exit(sys.version_info < (3, 11))").run().code();
+        int code = Command.of(python, "-c", "import ensurepip, sys; sys.exit(sys.version_info < (3, 11))")
+                .run()
+                .code();
         require("python3-venv", code == 0 ? Optional.of(python) : Optional.empty());
     }
 

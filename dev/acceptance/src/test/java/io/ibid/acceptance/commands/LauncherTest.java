@@ -231,7 +231,7 @@ class LauncherTest {
         assertThat(whole.code()).as(whole.err()).isZero();
         assertThat(whole.err()).contains("[1/7, ", "[7/7, ");
         assertThat(builds).hasContent("maven\nimage");
-assertThat(launcher.resolveSibling("docs-options")).content().contains("--strict --api");
+        assertThat(launcher.resolveSibling("docs-options")).content().contains("--strict --api");
         assertThat(out.toFile().list())
                 .containsExactlyInAnyOrder(
                         "ibid-1.2.tar.gz",
@@ -259,14 +259,19 @@ assertThat(launcher.resolveSibling("docs-options")).content().contains("--strict
         Path jdk = fakeJdk(25);
         Map<String, String> environment = withFakeMaven(jdk, Map.of());
         Path launcher = fakeCheckoutOfARelease(jdk.resolve("bin"));
-        Files.writeString(launcher.resolveSibling("dev/site/docs.sh"), Files.readString(launcher().resolveSibling("dev/site/docs.sh")));
+        Files.writeString(
+                launcher.resolveSibling("dev/site/docs.sh"),
+                Files.readString(launcher().resolveSibling("dev/site/docs.sh")));
         for (String version : List.of("3", "3.11", "3.12", "3.13", "3.14", "3.15")) {
             writeScript(jdk.resolve("bin/python" + version), "exit 1");
         }
 
         assertThat(run(environment, launcher, "docs", "--help").out()).startsWith("Usage: ./ibid docs");
-        assertThat(run(environment, launcher, "docs").err()).startsWith("error: the site needs Python 3.11").contains("docs/README.md");
-        assertThat(run(environment, launcher, "package", "--all").err()).startsWith("error: package --all needs Python 3.11");
+        assertThat(run(environment, launcher, "docs").err())
+                .startsWith("error: the site needs Python 3.11")
+                .contains("docs/README.md");
+        assertThat(run(environment, launcher, "package", "--all").err())
+                .startsWith("error: package --all needs Python 3.11");
         Ended archives = run(environment, launcher, "package");
         assertThat(archives.code()).isZero();
         assertThat(archives.err()).contains("only as Markdown, because the site needs Python 3.11");

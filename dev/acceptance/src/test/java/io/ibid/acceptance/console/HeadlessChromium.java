@@ -1,13 +1,13 @@
 package io.ibid.acceptance.console;
 
 import io.ibid.testkit.Programs;
-import java.util.logging.Level;
-import java.util.logging.Logger;
-import org.openqa.selenium.chrome.ChromeDriverService;
-import org.openqa.selenium.chrome.ChromeOptions;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.logging.LogType;
 
 /** Starts a Chromium that logs its errors, among them every failed request. */
@@ -18,13 +18,13 @@ public final class HeadlessChromium {
      */
     private static final Logger SELENIUM_LOG = Logger.getLogger("org.openqa.selenium");
 
-private HeadlessChromium() {}
+    private HeadlessChromium() {}
 
     /**
      * Both programs are named, so Selenium downloads nothing. The browser resolves no host name, so it reaches only
      * 127.0.0.1.
      */
-public static ChromeDriver start(Path downloads) {
+    public static ChromeDriver start(Path downloads) {
         SELENIUM_LOG.setLevel(Level.SEVERE);
         ChromeOptions options = new ChromeOptions()
                 .setBinary(Programs.require("chromium").toFile())
@@ -45,6 +45,6 @@ public static ChromeDriver start(Path downloads) {
         ChromeDriverService service = new ChromeDriverService.Builder()
                 .usingDriverExecutable(Programs.require("chromedriver").toFile())
                 .build();
-return new ChromeDriver(service, options);
-}
+        return new ChromeDriver(service, options);
+    }
 }

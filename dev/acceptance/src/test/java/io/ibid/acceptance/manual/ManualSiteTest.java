@@ -58,16 +58,26 @@ class ManualSiteTest {
         assertThat(pages()).hasSizeGreaterThan(100);
         for (Path page : pages()) {
             String html = Files.readString(page);
-            assertThat(Stream.of(LINK, RESOURCE).flatMap(pattern -> pattern.matcher(html).results()).map(found -> found.group(1)))
+            assertThat(Stream.of(LINK, RESOURCE)
+                            .flatMap(pattern -> pattern.matcher(html).results())
+                            .map(found -> found.group(1)))
                     .as("the addresses in %s", page)
                     .allMatch(address -> Files.isRegularFile(page.resolveSibling(address)));
         }
     }
 
     @Test
+    void a_heading_keeps_its_last_sign() {
+        assertThat(site.resolve("guide/csharp.html")).content().containsPattern("<h1 id=\"c\">C(#|&#35;)");
+    }
+
+    @Test
     void the_search_leaves_out_the_design_pages() throws IOException {
         assertThat(site.resolve("internals/architecture.html")).exists();
-        assertThat(Pattern.compile("\"location\":\"(\\w+)/").matcher(Files.readString(site.resolve("search.json"))).results().map(found -> found.group(1)))
+        assertThat(Pattern.compile("\"location\":\"(\\w+)/")
+                        .matcher(Files.readString(site.resolve("search.json")))
+                        .results()
+                        .map(found -> found.group(1)))
                 .contains("guide", "operations", "reference")
                 .doesNotContain("internals");
     }
@@ -117,24 +127,34 @@ class ManualSiteTest {
                 .filter(page -> !page.startsWith(site.resolve("source")) && !page.startsWith(site.resolve("internals")))
                 .toList();
         browse(browser -> {
-            browser.executeCdpCommand("Emulation.setDeviceMetricsOverride", Map.of("width", 375, "height", 700, "deviceScaleFactor", 1, "mobile", true));
+            browser.executeCdpCommand(
+                    "Emulation.setDeviceMetricsOverride",
+                    Map.of("width", 375, "height", 700, "deviceScaleFactor", 1, "mobile", true));
             assertThat(pages).allSatisfy(page -> {
                 browser.get(page.toUri().toString());
-                assertThat(browser.executeScript("return document.documentElement.scrollWidth")).isEqualTo(375L);
+                assertThat(browser.executeScript("return document.documentElement.scrollWidth"))
+                        .isEqualTo(375L);
             });
         });
     }
 
     private static void searchAndChooseTab(ChromeDriver browser, URI home) {
         browser.get(home + "guide/reading-and-writing.html");
-        browser.findElement(By.xpath("//*[contains(@class, 'tabbed-labels')]/label[. = 'Python']")).click();
+        browser.findElement(By.xpath("//*[contains(@class, 'tabbed-labels')]/label[. = 'Python']"))
+                .click();
         browser.get(home + "guide/subscriptions.html");
-        assertThat(browser.executeScript("return document.querySelector('.tabbed-set > :checked').labels[0].textContent")).isEqualTo("Python");
+        assertThat(browser.executeScript(
+                        "return document.querySelector('.tabbed-set > :checked').labels[0].textContent"))
+                .isEqualTo("Python");
 
         browser.findElement(By.className("md-search__button")).click();
-        Wait.until(() -> browser.executeScript("return document.activeElement.shadowRoot?.activeElement?.tagName"), "INPUT"::equals);
+        Wait.until(
+                () -> browser.executeScript("return document.activeElement.shadowRoot?.activeElement?.tagName"),
+                "INPUT"::equals);
         new Actions(browser).sendKeys("restore").perform();
-        Wait.until(() -> String.valueOf(browser.executeScript(SEARCH_RESULTS)), links -> links.contains(home + "operations/backup.html"));
+        Wait.until(
+                () -> String.valueOf(browser.executeScript(SEARCH_RESULTS)),
+                links -> links.contains(home + "operations/backup.html"));
     }
 
     /** The browser resolves no host name, so a request to another machine is among its errors. */
@@ -160,6 +180,9 @@ class ManualSiteTest {
     }
 
     private static void python(Object... module) throws Exception {
-        Command.of(Checkout.ROOT.resolve(".ibid/site-tools/bin/python"), "-B", "-m").arguments(module).in(Checkout.ROOT.resolve("dev/site")).output();
+        Command.of(Checkout.ROOT.resolve(".ibid/site-tools/bin/python"), "-B", "-m")
+                .arguments(module)
+                .in(Checkout.ROOT.resolve("dev/site"))
+                .output();
     }
 }
