@@ -4,5 +4,5 @@ set -eu
 
 root=$(dirname "${BASH_SOURCE[0]}")/..
 # shellcheck source=/dev/null
-. "$root/.ci/run" --long languages
+. "$root/.ci/run" --long site
 exec "$root/ibid" docs --strict --api "$@"
