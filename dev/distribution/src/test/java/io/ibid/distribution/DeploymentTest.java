@@ -17,15 +17,17 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/operations/deploying.md with the archive of this build. It runs every {@code sh} block in order, and
- * repeats one that is followed by a {@code text} block until it prints that text. It then loses the disk, and restores again. {@code deployment-machine.sh} lists
- * the substitutes for parts of a real machine.
+ * Follows the numbered steps of docs/operations/deploying.md with the archive of this build. It runs every {@code sh}
+ * block in order, and repeats one that is followed by a {@code text} block until it prints that text. It then loses the
+ * disk, and restores as docs/operations/backup.md says. {@code deployment-machine.sh} lists the substitutes for parts
+ * of a real machine.
  */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
 class DeploymentTest {
     private static final Path ARCHIVES = Path.of(Objects.requireNonNull(System.getProperty("ibid.archives")));
     private static final Path PAGE = Project.ROOT.resolve("docs/operations/deploying.md");
+    private static final Path BACKUP_PAGE = Project.ROOT.resolve("docs/operations/backup.md");
     private static final Path MACHINE =
             Project.ROOT.resolve("dev/distribution/src/test/resources/deployment-machine.sh");
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)\n```(?:\n```text\n(.*?)\n```)?", Pattern.DOTALL);
@@ -58,9 +60,10 @@ class DeploymentTest {
         Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
         String archive = Archive.NAME + ".tar.gz";
         Files.createSymbolicLink(folder.resolve(archive), ARCHIVES.resolve(archive));
-        String page = Files.readString(PAGE);
+        String page = between(PAGE, "## 1. ", "## Use your own certificate");
         assertThat(page).as("the page installs the version of this build").contains(archive);
-        String restore = page.substring(page.indexOf("## 6. "), page.indexOf("## 7. "));
+        String restore =
+                between(BACKUP_PAGE, "### 1. ", "```text") + between(BACKUP_PAGE, "### 3. ", "After a few seconds");
         Path steps = Files.writeString(
                 folder.resolve("steps.sh"),
                 stepsOf(page) + LOSE_THE_DISK + stepsOf(restore) + FIND_THE_REFUND + NEXT_BACKUP);
@@ -84,6 +87,13 @@ class DeploymentTest {
         assertThat(backups.resolve("latest.backup")).isNotEmptyFile();
         assertThat(backups.resolve("kept-Z.backup")).exists();
         assertThat(backups.resolve("expired-Z.backup")).doesNotExist();
+    }
+
+    private static String between(Path page, String start, String end) throws IOException {
+        String text = Files.readString(page);
+        assertThat(text).containsSubsequence(start, end);
+        int from = text.indexOf(start);
+        return text.substring(from, text.indexOf(end, from));
     }
 
     private static String stepsOf(String page) {

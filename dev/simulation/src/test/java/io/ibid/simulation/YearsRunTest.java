@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Costs follow the live data, and not the age of a database. docs/operations/growth.md has the printed figures. */
+/** Costs follow the live data, and not the age of a database. docs/reference/growth.md has the printed figures. */
 class YearsRunTest {
     @Test
     @Tag("long")

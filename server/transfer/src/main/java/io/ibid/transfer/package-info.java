@@ -1,5 +1,5 @@
 /**
- * Import and export, for the commands, the shell and the routes of a server. docs/operations/import-export.md describes
+ * Import and export, for the commands, the shell and the routes of a server. docs/reference/import-export.md describes
  * the behaviour.
  *
  * <p>An import reads its file at least twice: {@link io.ibid.transfer.Validation} sees every entry before

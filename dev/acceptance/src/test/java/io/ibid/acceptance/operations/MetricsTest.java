@@ -146,7 +146,7 @@ class MetricsTest {
     @Test
     void the_manual_lists_every_metric() throws Exception {
         server.get("/health", "");
-        String manual = Files.readString(Path.of("../../docs/operations/monitoring.md"));
+        String manual = Files.readString(Path.of("../../docs/reference/metrics.md"));
         assertThat(awaitSamples("# TYPE ibid_server_http_requests_total counter")
                         .lines()
                         .filter(line -> line.startsWith("# TYPE ibid_server_"))

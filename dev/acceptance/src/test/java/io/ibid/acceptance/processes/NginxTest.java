@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the nginx configuration of docs/operations/tls.md between a server and its clients: curl, and a device that
+ * Runs the nginx configuration of docs/operations/deploying.md between a server and its clients: curl, and a device that
  * serves HTTPS itself.
  */
 @Tag("long")
@@ -126,7 +126,7 @@ class NginxTest {
 
     /** The block of the docs with this test's addresses and files, inside what a distribution's nginx.conf provides. */
     private String configuration(int port, String serverUrl) throws IOException {
-        String page = Files.readString(Path.of("../..", "docs", "operations", "tls.md"));
+        String page = Files.readString(Path.of("../..", "docs", "operations", "deploying.md"));
         String block = page.split("```nginx\n", 2)[1].split("```", 2)[0];
         assertThat(block).contains("listen 443 ssl", "http://127.0.0.1:4080");
         return """

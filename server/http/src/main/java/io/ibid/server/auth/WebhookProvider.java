@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the operator's own HTTP service about each login. The contract is in docs/operations/security.md. */
+/** Asks the operator's own HTTP service about each login. The contract is in docs/reference/logins.md. */
 public final class WebhookProvider implements IdentityProvider {
     private static final Logger log = LoggerFactory.getLogger(WebhookProvider.class);
     private static final long MAX_EXPIRATION_SECONDS = 0xFFFF_FFFFL;

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One event of a change feed, in the form in which it is stored and delivered (docs/operations/feeds.md). Immutable.
+ * One event of a change feed, in the form in which it is stored and delivered (docs/reference/feeds.md). Immutable.
  *
  * @param timeMs when it entered the outbox
  * @param key names the document, as JSON in UTF-8; empty for {@code requeryRequired}, which concerns all documents
