@@ -221,7 +221,7 @@ paths:
       operationId: eraseAttachment
       tags: [attachments]
       summary: Erase an attachment that no document refers to
-      x-manual: operations/erasing.md
+      x-manual: operations/import-export.md#erase-documents-and-attachments
       x-role: admin
       parameters: [{name: id, in: path, required: true, schema: {type: string}, example: RUFdAkMfKkaMhMzamyWW5aoiLUw27PNfri8qI7FFu6c5lw}]
       responses:
@@ -237,7 +237,7 @@ paths:
       operationId: listUnreferencedAttachments
       tags: [attachments]
       summary: List the attachments that no document refers to
-      x-manual: operations/erasing.md
+      x-manual: operations/import-export.md#erase-documents-and-attachments
       x-role: admin
       parameters: [{name: after, in: query, description: The `next` of the page before., schema: {type: string}}]
       responses:
@@ -265,7 +265,7 @@ paths:
       operationId: eraseUnreferencedAttachments
       tags: [attachments]
       summary: Erase all attachments that no document refers to
-      x-manual: operations/erasing.md
+      x-manual: operations/import-export.md#erase-documents-and-attachments
       description: It keeps those that are being transferred, and uploads of the last hour that still await their document.
       x-role: admin
       responses:
@@ -516,7 +516,7 @@ paths:
       operationId: setProvider
       tags: [devices]
       summary: Give the database a provider of its own, or replace that of the same name
-      x-manual: operations/security.md#providers-of-one-database
+      x-manual: reference/logins.md#providers-of-one-database
       description: "A database other than the main one uses the server's providers only while it has none of its own."
       x-role: operator
       x-server-only: true
@@ -536,7 +536,7 @@ paths:
       operationId: deleteProvider
       tags: [devices]
       summary: Delete a provider of the database's own
-      x-manual: operations/security.md#providers-of-one-database
+      x-manual: reference/logins.md#providers-of-one-database
       x-role: operator
       x-server-only: true
       parameters: [{name: name, in: path, required: true, schema: {type: string}, example: __playgroundProvider}]
@@ -550,7 +550,7 @@ paths:
       operationId: showAuthority
       tags: [devices]
       summary: Show the CA and the state of its rotation
-      x-manual: operations/security.md#rotating-the-ca-and-the-signing-key
+      x-manual: operations/security.md#rotate-the-ca-and-the-signing-key
       x-role: admin
       x-server-only: true
       responses:
@@ -563,7 +563,7 @@ paths:
       operationId: rotateAuthority
       tags: [devices]
       summary: Create a new CA and signing key, and keep trusting the previous ones
-      x-manual: operations/security.md#rotating-the-ca-and-the-signing-key
+      x-manual: operations/security.md#rotate-the-ca-and-the-signing-key
       x-role: operator
       x-server-only: true
       responses:
@@ -577,7 +577,7 @@ paths:
       operationId: retireAuthority
       tags: [devices]
       summary: Stop trusting the previous CA and signing key
-      x-manual: operations/security.md#rotating-the-ca-and-the-signing-key
+      x-manual: operations/security.md#rotate-the-ca-and-the-signing-key
       x-role: operator
       x-server-only: true
       responses:
@@ -591,7 +591,7 @@ paths:
       operationId: getUserPermissions
       tags: [devices]
       summary: Show a user's sets and rules, and whether they cover a document
-      x-manual: operations/access.md#over-http
+      x-manual: reference/logins.md#over-http
       x-role: admin
       x-server-only: true
       parameters:
@@ -613,7 +613,7 @@ paths:
       operationId: showLoginHold
       tags: [devices]
       summary: Show whether logins with sets are held after a restore
-      x-manual: operations/backup.md#memberships
+      x-manual: operations/backup.md#repeat-the-removals-of-members
       x-role: admin
       responses:
         '200': {description: The state., content: &loginHold {application/json: {schema: {$ref: '#/components/schemas/LoginHold'}}}}
@@ -622,7 +622,7 @@ paths:
       operationId: releaseLogins
       tags: [devices]
       summary: Serve the held logins again
-      x-manual: operations/backup.md#memberships
+      x-manual: operations/backup.md#repeat-the-removals-of-members
       x-role: admin
       responses:
         '200': {description: No login is held., content: *loginHold}
@@ -633,7 +633,7 @@ paths:
       operationId: revokeLogins
       tags: [devices]
       summary: Revoke the earlier logins that match a filter
-      x-manual: operations/security.md#revoking-logins
+      x-manual: operations/security.md#revoke-a-users-logins
       x-role: admin
       x-server-only: true
       requestBody:
@@ -651,7 +651,7 @@ paths:
       operationId: listRevocations
       tags: [devices]
       summary: List the revocations
-      x-manual: operations/security.md#revoking-logins
+      x-manual: operations/security.md#revoke-a-users-logins
       x-role: admin
       responses:
         '200': {description: The oldest comes first., content: {application/json: {schema: {$ref: '#/components/schemas/RevocationList'}}}}
@@ -720,7 +720,7 @@ paths:
       operationId: createFeed
       tags: [feeds]
       summary: Create a change feed
-      x-manual: operations/feeds.md
+      x-manual: operations/import-export.md#send-changes-to-a-webhook-or-kafka
       x-role: admin
       requestBody:
         required: true
@@ -736,7 +736,7 @@ paths:
       operationId: listFeeds
       tags: [feeds]
       summary: List the change feeds, with their lag and their errors
-      x-manual: operations/feeds.md
+      x-manual: operations/import-export.md#send-changes-to-a-webhook-or-kafka
       x-role: admin
       responses:
         '200': {description: The feeds by name., content: {application/json: {schema: {$ref: '#/components/schemas/FeedList'}}}}
@@ -747,7 +747,7 @@ paths:
       operationId: updateFeedSink
       tags: [feeds]
       summary: Change where a feed's events go
-      x-manual: operations/feeds.md
+      x-manual: operations/import-export.md#send-changes-to-a-webhook-or-kafka
       description: Pending events are kept. Unless the type changes, so are the fields that the body leaves out; null resets one.
       x-role: admin
       parameters: &feedName [{name: name, in: path, required: true, schema: {type: string}, example: billing}]
@@ -765,7 +765,7 @@ paths:
       operationId: skipFeedEvent
       tags: [feeds]
       summary: Give up the one event at which a feed fails
-      x-manual: operations/feeds.md
+      x-manual: operations/import-export.md#send-changes-to-a-webhook-or-kafka
       description: Later events are kept. Name the event, so that a repeated request cannot skip another one.
       x-role: admin
       parameters: *feedName
@@ -785,7 +785,7 @@ paths:
       operationId: setFeedHosts
       tags: [feeds]
       summary: Limit the hosts to which the feeds of a database send
-      x-manual: operations/feeds.md#limiting-the-hosts
+      x-manual: reference/feeds.md#limiting-the-hosts
       description: A feed to another host fails from now on, and keeps its events.
       x-role: operator
       requestBody:
@@ -799,7 +799,7 @@ paths:
       operationId: getFeedHosts
       tags: [feeds]
       summary: List the hosts to which feeds may send
-      x-manual: operations/feeds.md
+      x-manual: operations/import-export.md#send-changes-to-a-webhook-or-kafka
       x-role: admin
       responses:
         '200': {description: The list., content: *feedHosts}
@@ -810,7 +810,7 @@ paths:
       operationId: getFeed
       tags: [feeds]
       summary: Show a change feed
-      x-manual: operations/feeds.md
+      x-manual: operations/import-export.md#send-changes-to-a-webhook-or-kafka
       x-role: admin
       parameters: *feedName
       responses:
@@ -821,7 +821,7 @@ paths:
       operationId: deleteFeed
       tags: [feeds]
       summary: Delete a change feed and its pending events
-      x-manual: operations/feeds.md
+      x-manual: operations/import-export.md#send-changes-to-a-webhook-or-kafka
       x-role: admin
       parameters: *feedName
       responses:
@@ -975,7 +975,7 @@ paths:
       operationId: diagnoseConnectors
       tags: [connectors]
       summary: List the connectors that have halted, fail, lag or retain much WAL, as `doctor` does
-      x-manual: operations/postgres.md#monitoring
+      x-manual: reference/postgres-connector.md#the-replication-slot
       description: The credential must be allowed to read all documents. Only an administrator gets the text of an error.
       x-role: read
       responses:
@@ -989,7 +989,7 @@ paths:
       operationId: createDatabase
       tags: [databases]
       summary: Create a database
-      x-manual: operations/servers.md#several-databases
+      x-manual: operations/deploying.md#host-several-databases
       x-role: operator
       x-server-only: true
       requestBody:
@@ -1004,7 +1004,7 @@ paths:
       operationId: listDatabases
       tags: [databases]
       summary: List the databases
-      x-manual: operations/servers.md#several-databases
+      x-manual: operations/deploying.md#host-several-databases
       x-role: operator
       responses:
         '200': {description: The databases., content: {application/json: {schema: {$ref: '#/components/schemas/DatabaseList'}}}}
@@ -1015,7 +1015,7 @@ paths:
       operationId: dropDatabase
       tags: [databases]
       summary: Drop a database and delete its folder
-      x-manual: operations/servers.md#several-databases
+      x-manual: operations/deploying.md#host-several-databases
       x-role: operator
       x-server-only: true
       parameters: [{name: id, in: path, required: true, schema: {type: string}, example: shop}]
@@ -1039,7 +1039,7 @@ paths:
       operationId: recoverDatabase
       tags: [databases]
       summary: Continue a database of a cluster that is halted because its log has lost records
-      x-manual: operations/cluster-storage.md#when-kafka-loses-records
+      x-manual: operations/cluster.md#kafka-has-lost-records
       x-role: operator
       x-server-only: true
       parameters: [{name: id, in: path, required: true, schema: {type: string}, example: shop}]
@@ -1082,7 +1082,7 @@ paths:
       operationId: getHealth
       tags: [operations]
       summary: Check that the process responds
-      x-manual: operations/monitoring.md#health-and-readiness
+      x-manual: operations/monitoring.md#the-server-is-down-or-not-ready
       x-role: none
       security: []
       responses:
@@ -1093,7 +1093,7 @@ paths:
       operationId: getReadiness
       tags: [operations]
       summary: Check that the server should get traffic
-      x-manual: operations/monitoring.md#health-and-readiness
+      x-manual: operations/monitoring.md#the-server-is-down-or-not-ready
       x-role: none
       security: []
       responses:
@@ -1105,7 +1105,7 @@ paths:
       operationId: getMetrics
       tags: [operations]
       summary: Read the metrics
-      x-manual: operations/monitoring.md#metrics
+      x-manual: reference/metrics.md#servers
       description: The credential must be allowed to read all documents. Only the operator key sees other databases.
       x-role: read
       responses:
@@ -1136,7 +1136,7 @@ paths:
       operationId: getBackupStatus
       tags: [operations]
       summary: Read the lag of the archive and the age of the last backup
-      x-manual: operations/monitoring.md#backups-and-the-archive
+      x-manual: operations/monitoring.md#the-archive-lags-or-is-damaged
       description: The credential must be allowed to read all documents.
       x-role: read
       responses:
@@ -1148,7 +1148,7 @@ paths:
       operationId: undo
       tags: [operations]
       summary: Preview or apply the undo of a mistaken DELETE or UPDATE
-      x-manual: operations/undo.md
+      x-manual: operations/backup.md#undo-a-mistaken-delete-or-update
       description: The server reads the span from its archive. The request has no time limit, and can be repeated.
       x-role: admin
       requestBody:
@@ -1192,7 +1192,7 @@ paths:
       operationId: getLimits
       tags: [operations]
       summary: Read the limits of the database, and what it uses
-      x-manual: operations/limits.md
+      x-manual: reference/limits.md
       x-role: admin
       responses:
         '200': &limits {description: The limits in force., content: {application/json: {schema: {$ref: '#/components/schemas/LimitsReport'}}}}
@@ -1201,7 +1201,7 @@ paths:
       operationId: setLimits
       tags: [operations]
       summary: Change some limits of the database
-      x-manual: operations/limits.md
+      x-manual: reference/limits.md
       x-role: operator
       requestBody:
         required: true
@@ -1216,7 +1216,7 @@ paths:
       operationId: listAuditEntries
       tags: [operations]
       summary: Read the latest entries of the audit log
-      x-manual: operations/monitoring.md#the-audit-log
+      x-manual: reference/metrics.md#the-audit-log
       description: Only the operator key sees the entries of other databases.
       x-role: admin
       parameters:
@@ -1246,7 +1246,7 @@ paths:
       operationId: getDemo
       tags: [demo]
       summary: Describe the peers and links of the demo
-      x-manual: operations/console.md#the-demo
+      x-manual: reference/console.md#the-demo
       description: The credential must be allowed to read all documents.
       x-role: read
       x-demo-only: true
@@ -1259,7 +1259,7 @@ paths:
       operationId: changeDemoLink
       tags: [demo]
       summary: Cut a link, or let it reconnect
-      x-manual: operations/console.md#the-demo
+      x-manual: reference/console.md#the-demo
       x-role: admin
       x-demo-only: true
       parameters: [{name: id, in: path, required: true, schema: {type: string}, example: anna-server}]
@@ -1277,7 +1277,7 @@ paths:
       operationId: writeDemoNote
       tags: [demo]
       summary: Write the note on one peer, also while its links are cut
-      x-manual: operations/console.md#the-demo
+      x-manual: reference/console.md#the-demo
       x-role: admin
       x-demo-only: true
       parameters: [{name: name, in: path, required: true, schema: {type: string}, example: anna}]
@@ -1295,7 +1295,7 @@ paths:
       operationId: getDemoCabin
       tags: [demo]
       summary: Describe the flight attendants of the radio demo
-      x-manual: operations/console.md#the-radio-demo
+      x-manual: reference/console.md#the-radio-demo
       description: The credential must be allowed to read all documents.
       x-role: read
       x-demo-only: true
@@ -1308,7 +1308,7 @@ paths:
       operationId: moveDemoAttendant
       tags: [demo]
       summary: Move an attendant and its simulated radio
-      x-manual: operations/console.md#the-radio-demo
+      x-manual: reference/console.md#the-radio-demo
       x-role: admin
       x-demo-only: true
       parameters: [{name: name, in: path, required: true, schema: {type: string}, example: Economy}]
@@ -1328,7 +1328,7 @@ paths:
       operationId: takeDemoOrder
       tags: [demo]
       summary: Take an order on one tablet
-      x-manual: operations/console.md#the-radio-demo
+      x-manual: reference/console.md#the-radio-demo
       x-role: admin
       x-demo-only: true
       parameters: [{name: name, in: path, required: true, schema: {type: string}, example: Economy}]
@@ -1348,7 +1348,7 @@ paths:
       operationId: serveDemoOrder
       tags: [demo]
       summary: Mark an order as served on one tablet
-      x-manual: operations/console.md#the-radio-demo
+      x-manual: reference/console.md#the-radio-demo
       x-role: admin
       x-demo-only: true
       parameters: [{name: name, in: path, required: true, schema: {type: string}, example: Economy}]
