@@ -6,13 +6,15 @@ import { test } from 'node:test';
 import { conceptSnippets } from './support/concepts.mjs';
 import { project, sources } from './support/project.mjs';
 
-const HEAD = `import type { Ditto } from '@ibid/sdk';
+const HEAD = `import { Ditto, DittoConfig, DittoEncryptionKey } from '@ibid/sdk';
 declare const ditto: Ditto;
+declare const key: Uint8Array;
+declare const sharedKey: string;
 declare function currentToken(): Promise<string>;
 `;
 
 test("the snippets of the guide's concept pages pass the type checker", () => {
-  writeFileSync(join(project(), 'concepts.ts'), HEAD + conceptSnippets());
+  writeFileSync(join(project(), 'concepts.ts'), HEAD + conceptSnippets().join(''));
   const options = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext', '--lib', 'es2022,dom'];
   const tsc = spawnSync(join(sources, 'node_modules/.bin/tsc'), [...options, 'concepts.ts'], { cwd: project() });
   assert.equal(tsc.status, 0, `${tsc.stdout}${tsc.stderr}`);

@@ -38,7 +38,8 @@ for (const environment of ['node', 'jsdom', 'happy-dom']) {
 }
 
 test('the tests of the guide pass', () => {
-  const guide = readFileSync(join(repository, 'docs/guide/testing.md'), 'utf8');
+  const pages = ['docs/guide/testing.md', 'docs/reference/testing.md'];
+  const guide = pages.map((page) => readFileSync(join(repository, page), 'utf8')).join('');
   for (const [, code] of guide.matchAll(/```jsx?\n(.*?)```/gs)) {
     write(/^\/\/ (\S+)/.exec(code)[1], code);
   }

@@ -1,18 +1,18 @@
-// The JavaScript snippets of the guide's concept pages.
+// The snippets in the guide's tabs for JavaScript.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sources } from './project.mjs';
 
-const PAGES = ['logins', 'reading-and-writing', 'subscriptions', 'attachments', 'undelivered'];
+const GUIDE = join(sources, '../../docs/guide');
 
-/** Returns all snippets, each in a block of its own. They need `ditto` and `currentToken`. */
+/** Returns the snippets of all pages, each in a block of its own. `runners.test.mjs` runs the page on testing. */
 export function conceptSnippets() {
-  const snippets = PAGES.flatMap((page) => {
-    const text = readFileSync(join(sources, `../../docs/guide/${page}.md`), 'utf8');
-    const blocks = [...text.matchAll(/```js\n(.*?)```/gs)].map(([, code]) => `{\n${code}}\n`);
-    assert.notEqual(blocks.length, 0, page);
-    return blocks;
-  });
-  return snippets.join('');
+  const snippets = readdirSync(GUIDE)
+    .filter((page) => page.endsWith('.md') && page !== 'testing.md')
+    .sort()
+    .flatMap((page) => [...readFileSync(join(GUIDE, page), 'utf8').matchAll(/<\/summary>\n\n```js\n(.*?)```/gs)])
+    .map(([, code]) => `{\n${code}}\n`);
+  assert.notEqual(snippets.length, 0);
+  return snippets;
 }

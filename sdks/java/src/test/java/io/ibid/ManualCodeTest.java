@@ -73,6 +73,8 @@ class ManualCodeTest {
                 public static Ditto ditto;
                 public static DittoQueryResultItem item;
                 public static String sharedKey;
+                public static byte[] key;
+                static String currentToken() { return "ann"; }
                 public static void run() throws Exception {
             %s
                 }
@@ -98,11 +100,10 @@ class ManualCodeTest {
         return blocks;
     }
 
-    /** Returns the snippets of Java's page that contain one of the texts. */
-    private static List<Block> javaGuide(String... texts) throws IOException {
-        return blocks(DOCS.resolve("guide/java.md")).stream()
-                .filter(block -> !WHOLE_FILE.matcher(block.code).find())
-                .filter(block -> Stream.of(texts).anyMatch(block.code::contains))
+    /** Returns the snippets of a page that contain the text. */
+    private static List<Block> snippets(String page, String text) throws IOException {
+        return blocks(DOCS.resolve(page)).stream()
+                .filter(block -> !WHOLE_FILE.matcher(block.code).find() && block.code.contains(text))
                 .toList();
     }
 
@@ -140,10 +141,12 @@ class ManualCodeTest {
     @Test
     void the_examples_on_reading_and_writing_archive_the_finished_task() throws Exception {
         try (Ditto ditto = open()) {
-            run(ditto, javaGuide("tasks", "item.getValue()"));
+            run(ditto, snippets("guide/reading-and-writing.md", "tasks"));
+            run(ditto, snippets("guide/java.md", "item.getValue()"));
+            run(ditto, snippets("reference/jvm.md", "tasks"));
             assertThat(rows(ditto, "SELECT * FROM tasks")).isEmpty();
             assertThat(rows(ditto, "SELECT * FROM archive"))
-                    .containsExactly("{\"_id\":\"t1\",\"done\":true,\"title\":\"buy milk\"}");
+                    .containsExactly("{\"_id\":\"t1\",\"done\":true,\"title\":\"buy oat milk\"}");
         }
     }
 
@@ -153,7 +156,7 @@ class ManualCodeTest {
             ditto.store.execute(
                     "INSERT INTO orders DOCUMENTS ({'_id': {'shop': 'north', 'n': 1}, 'day': '2026-03-15'}),"
                             + " ({'_id': {'shop': 'north', 'n': 2}, 'day': '2026-03-16'})");
-            run(ditto, javaGuide("EVICT"));
+            run(ditto, snippets("guide/subscriptions.md", "EVICT"));
             assertThat(rows(ditto, "SELECT day FROM orders")).containsExactly("{\"day\":\"2026-03-16\"}");
             assertThat(ditto.getSync().getSubscriptions()).hasSize(1);
         }
@@ -166,7 +169,7 @@ class ManualCodeTest {
             server.sync().start(List.of("127.0.0.1:0"), List.of());
             String address = server.sync().listening().getFirst();
             ditto.updateTransportConfig(config -> config.connect().addTcpServers(address));
-            run(ditto, javaGuide("system:undelivered"));
+            run(ditto, snippets("guide/undelivered.md", "system:undelivered"));
             assertThat(rows(ditto, "SELECT reason FROM system:undelivered"))
                     .containsExactly("{\"reason\":\"waiting\"}");
 

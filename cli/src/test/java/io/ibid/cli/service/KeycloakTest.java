@@ -62,8 +62,7 @@ final class KeycloakTest {
 
     @Test
     void the_guide_names_the_version_that_is_run() throws Exception {
-        assertThat(Files.readString(Path.of("../docs/guide/identity-providers.md")))
-                .contains("version " + Keycloak.VERSION);
+        assertThat(Files.readString(Path.of("../docs/guide/comparison.md"))).contains("Keycloak " + Keycloak.VERSION);
     }
 
     @Test

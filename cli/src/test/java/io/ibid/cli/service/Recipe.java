@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** Reads the guide's recipes for identity providers. */
 final class Recipe {
-    private static final Path PAGE = Path.of("../docs/guide/identity-providers.md");
+    private static final Path PAGE = Path.of("../docs/reference/identity-providers.md");
 
     private Recipe() {}
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.FreePort;
+import io.ibid.testkit.GuideTabs;
 import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.Programs;
 import io.ibid.testkit.Wait;
@@ -59,7 +60,7 @@ class CProgramsTest {
     void theProgramOfTheGuidePrintsWhatItsCommentsSay() throws Exception {
         String source = programWithSnippets();
         Files.writeString(folder.resolve("cars.c"), source);
-        Files.writeString(folder.resolve("car.jpg"), "pixels");
+        Files.writeString(folder.resolve("cat.jpg"), "pixels");
         build(GUIDE);
         List<String> promised = Pattern.compile("// (.*)")
                 .matcher(source)
@@ -69,7 +70,8 @@ class CProgramsTest {
         assertThat(promised).hasSize(3);
         assertThat(CPrograms.command(folder.resolve("cars")).in(folder).output().lines())
                 .containsSubsequence(promised)
-                .anyMatch(line -> line.equals("cars: waiting"));
+                .contains("buy milk", "0 open tasks", "The order is not delivered: waiting")
+                .doesNotContain("The task is gone");
         assertThat(folder.resolve("copy.jpg")).hasContent("pixels");
     }
 
@@ -105,15 +107,20 @@ class CProgramsTest {
                 .contains("cars: 1");
     }
 
-    /** The snippets run before the database closes. That on logins needs a server, so it is only compiled. */
+    /**
+     * The tabs run before the database closes, and the guide's test afterwards. Those that need a server or a key are
+     * only compiled.
+     */
     private static String programWithSnippets() throws IOException {
-        List<String> blocks = blocks(GUIDE, "c");
-        StringBuilder snippets = new StringBuilder();
-        for (String snippet : blocks.subList(1, blocks.size())) {
-            snippets.append(snippet.contains("auth.login") ? "if (0) " : "").append("{\n" + snippet + "}\n");
+        StringBuilder snippets = new StringBuilder("const char *key = \"\", *shared_key = \"\";\n");
+        for (String snippet : GuideTabs.snippets("c")) {
+            boolean isSkipped = snippet.contains("auth.login") || snippet.contains("database.open");
+            snippets.append(isSkipped ? "if (0) " : "").append("{\n" + snippet + "}\n");
         }
-        String close = "run(\"database.close\"";
-        return blocks.getFirst().replace(close, snippets + close);
+        String close = "run(\"database.close\", json_object());";
+        String test = GuideTabs.test("c").replace("/tmp/", "");
+        return "static const char *current_token(void) { return \"ann\"; }\n"
+                + blocks(GUIDE, "c").getFirst().replace(close, snippets + close + test);
     }
 
     @Test

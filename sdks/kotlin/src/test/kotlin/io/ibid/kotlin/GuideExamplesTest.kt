@@ -4,6 +4,7 @@ import io.ibid.kotlin.example.addPhoto
 import io.ibid.kotlin.example.archiveTasks
 import io.ibid.kotlin.example.changeUser
 import io.ibid.kotlin.example.countUndelivered
+import io.ibid.kotlin.example.editTask
 import io.ibid.kotlin.example.finishTask
 import io.ibid.kotlin.example.main
 import io.ibid.kotlin.example.orderSoup
@@ -13,6 +14,7 @@ import io.ibid.peer.runtime.OpenDatabase
 import io.ibid.peer.runtime.folder.DatabaseOptions
 import io.ibid.server.Server
 import io.ibid.server.ServerOptions
+import io.ibid.testkit.GuideTabs
 import io.ibid.testkit.Wait
 import java.io.ByteArrayOutputStream
 import java.io.File
@@ -32,15 +34,16 @@ class GuideExamplesTest : Databases() {
     fun the_kotlin_blocks_of_the_guide_are_the_compiled_examples() {
         val sources = File("src/test/kotlin/io/ibid/kotlin/example").listFiles()!!.joinToString { it.readText() }
         val block = Regex("```kotlin\n(.*?)```", RegexOption.DOT_MATCHES_ALL)
-        for (page in listOf("kotlin", "reading-and-writing", "subscriptions", "logins", "attachments", "undelivered", "encryption")) {
-            val blocks = block.findAll(File("../../docs/guide/$page.md").readText()).map { it.groupValues[1] }.toList()
-            assertThat(blocks).describedAs(page).isNotEmpty().allMatch { it in sources }
-        }
+        val ofPage = block.findAll(File("../../docs/guide/kotlin.md").readText()).map { it.groupValues[1] }.toList()
+        assertThat(ofPage).isNotEmpty()
+        assertThat(ofPage + GuideTabs.snippets("kotlin")).allMatch { it in sources }
     }
 
     @Test
     fun the_local_snippets_archive_a_task_and_read_a_photo() = test {
         assertThat(finishTask(ditto)).containsExactly("buy milk")
+        editTask(ditto)
+        assertThat(store.execute("SELECT title FROM tasks").items.single().value["title"].string).isEqualTo("buy oat milk")
         archiveTasks(ditto)
         assertThat(store.ids("archive")).containsExactly("t1")
         addPhoto(ditto, "pixels".byteInputStream())

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 final class GuideTest {
-    private static final Path GUIDE = Path.of("../..", "docs", "guide");
+    private static final Path DOCS = Path.of("../..", "docs");
     private static final Path EXAMPLES = Path.of("../..", "examples").toAbsolutePath();
     private static final Pattern PROGRAM = Pattern.compile("```java\n(import [^`]*?public class (\\w+)[^`]*)```");
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|\\S+");
@@ -45,7 +45,7 @@ final class GuideTest {
 
     @Test
     void two_peers_with_a_shared_key_find_each_other() throws Exception {
-        read("mesh.md");
+        read("guide/mesh.md");
         assertThat(run("ibid keygen ").ended()).isZero();
         Example till = run("--data ./till ");
         Example kitchen = run("--data ./kitchen ");
@@ -57,7 +57,7 @@ final class GuideTest {
     @Test
     @Tag("long")
     void a_job_reaches_bob_while_ann_shares_it() throws Exception {
-        read("sharing.md");
+        read("guide/sharing.md");
         String ann = "127.0.0.1:" + FreePort.choose();
         String bob = "127.0.0.1:" + FreePort.choose();
         lines.replaceAll(line -> line.replace("127.0.0.1:4082", ann)
@@ -86,8 +86,9 @@ final class GuideTest {
     @Test
     @Tag("long")
     void notes_and_photos_reach_only_the_own_team() throws Exception {
-        read("logins.md");
-        read("java.md");
+        read("guide/logins.md");
+        read("guide/java.md");
+        read("reference/jvm.md");
         changeNotesForTeams();
         Example webhook = run("ibid example logins ");
         run("ibid serve ").says("ready http=");
@@ -165,7 +166,7 @@ final class GuideTest {
 
     /** Saves the page's programs, and keeps its lines for {@link #run}. */
     private void read(String page) throws IOException {
-        String text = Files.readString(GUIDE.resolve(page))
+        String text = Files.readString(DOCS.resolve(page))
                 .replaceAll("\\b408[01]\\b", String.valueOf(serverPort))
                 .replaceAll("\\b4090\\b", String.valueOf(webhookPort));
         for (var program : PROGRAM.matcher(text).results().toList()) {

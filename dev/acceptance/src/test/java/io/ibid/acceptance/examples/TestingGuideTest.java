@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Launched;
 import io.ibid.testkit.Checkout;
+import io.ibid.testkit.GuideTabs;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
@@ -28,7 +29,7 @@ final class TestingGuideTest {
                 .map(word -> '"' + word + '"')
                 .collect(joining(", "));
         Path source = Files.writeString(
-                folder.resolve("ServerTest.java"), block("java", 1).replace("\"ibid\"", ibid));
+                folder.resolve("ServerTest.java"), serverTest().replace("\"ibid\"", ibid));
         String classPath = System.getProperty("java.class.path");
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-cp", classPath, source.toString()))
@@ -49,19 +50,19 @@ final class TestingGuideTest {
     void the_first_java_test_is_one_that_its_module_runs() throws IOException {
         assertThat(Checkout.ROOT.resolve("sdks/junit/src/test/java/io/ibid/junit/example/NotesTest.java"))
                 .content()
-                .endsWith(block("java", 0));
+                .endsWith(GuideTabs.test("java"));
     }
 
     @Test
     void the_kotlin_test_is_one_that_its_module_runs() throws IOException {
         assertThat(Checkout.ROOT.resolve("sdks/kotlin/src/test/kotlin/io/ibid/kotlin/example/NotesTest.kt"))
                 .content()
-                .endsWith(block("kotlin", 0));
+                .endsWith(GuideTabs.test("kotlin"));
     }
 
-    private static String block(String language, int index) throws IOException {
-        Matcher block = Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Checkout.ROOT.resolve("docs/guide/testing.md")));
-        return block.results().toList().get(index).group(1);
+    private static String serverTest() throws IOException {
+        Matcher block = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(Checkout.ROOT.resolve("docs/reference/testing.md")));
+        return block.results().toList().getFirst().group(1);
     }
 }

@@ -14,15 +14,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Reads({
     "docs/reference/javascript.md",
-    "docs/guide/attachments.md",
-    "docs/guide/logins.md",
-    "docs/guide/reading-and-writing.md",
-    "docs/guide/subscriptions.md",
-    "docs/guide/testing.md",
-    "docs/guide/undelivered.md",
-    "docs/guide/web.md",
-    "docs/guide/frameworks.md",
-    "docs/reference/javascript-runtimes.md"
+    "docs/reference/javascript-runtimes.md",
+    "docs/reference/testing.md",
+    "docs/guide"
 })
 class NpmManualTest {
     @BeforeAll

@@ -6,10 +6,14 @@ import io.ibid.kotlin.DittoConfig
 import io.ibid.kotlin.DittoEncryptionKey
 import io.ibid.kotlin.DittoFactory
 import io.ibid.kotlin.DittoSyncSubscription
+import io.ibid.kotlin.DittoSyncSubscriptionOptions
+import io.ibid.kotlin.DittoSyncSubscriptionPriority
 import io.ibid.kotlin.DittoTransaction
 import java.io.InputStream
+import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.map
+import kotlinx.coroutines.withContext
 import kotlinx.serialization.Serializable
 
 suspend fun finishTask(ditto: Ditto): List<String> {
@@ -19,6 +23,21 @@ suspend fun finishTask(ditto: Ditto): List<String> {
 }
 
 fun countOpenTasks(ditto: Ditto): Flow<Int> = ditto.store.observe("SELECT * FROM tasks WHERE NOT done") { it.items.size }
+
+@Serializable
+data class TaskForm(val title: String, val done: Boolean)
+
+suspend fun editTask(ditto: Ditto) {
+    // When the form opens:
+    val read = ditto.store.execute("SELECT * FROM tasks WHERE _id = 't1'").decode<TaskForm>().single()
+
+    val edited = read.copy(title = "buy oat milk")
+
+    // When the user saves:
+    val copies = mapOf("read" to read, "edited" to edited)
+    val saved = ditto.store.execute("UPDATE tasks APPLY CHANGES FROM :read TO :edited WHERE _id = 't1'", copies)
+    if (saved.mutatedDocumentIds().isEmpty()) println("The task is gone")
+}
 
 suspend fun archiveTasks(ditto: Ditto) {
     ditto.store.transaction { tx ->
@@ -33,6 +52,11 @@ suspend fun beginDay(ditto: Ditto, day: String, yesterday: DittoSyncSubscription
     val today = ditto.sync.registerSubscription("SELECT * FROM orders WHERE _id.shop = 'north' AND day >= :day", mapOf("day" to day))
     ditto.store.execute("EVICT FROM orders o WHERE NOT subscribed(o)")
     return today
+}
+
+fun subscribeToProducts(ditto: Ditto): DittoSyncSubscription {
+    val options = DittoSyncSubscriptionOptions(DittoSyncSubscriptionPriority.Bulk)
+    return ditto.sync.registerSubscription("SELECT * FROM products", emptyMap(), options)
 }
 
 suspend fun startSync(ditto: Ditto, currentToken: suspend () -> String) {
@@ -66,10 +90,16 @@ suspend fun orderSoup(ditto: Ditto) {
 }
 
 suspend fun changeUser(ditto: Ditto, token: String) {
-    ditto.store.execute("ALTER SYSTEM SET logged_out_writes = 'FAIL'") // at each start of the app
-    ditto.auth?.logout() // stops sync
+    withContext(Dispatchers.IO) { ditto.auth?.logout() } // stops sync
     ditto.auth?.login(token, "staff") // throws if it fails
     ditto.sync.start() // and only now show Ben's screen
+}
+
+suspend fun joinMesh(folder: String, sharedKey: String): Ditto {
+    val shop = DittoFactory.open(DittoConfig("shop", DittoConfig.Connect.SmallPeersOnly(sharedKey), persistenceDirectory = folder))
+    shop.sync.registerSubscription("SELECT * FROM orders")
+    shop.sync.start()
+    return shop
 }
 
 suspend fun openEncrypted(folder: String, key: ByteArray): Ditto =

@@ -34,6 +34,12 @@ final class CppManualTest {
             add_executable(app app.cpp)
             """;
 
+    private static final String SNIPPETS_HEAD = """
+            std::string current_token() { return "ann"; }
+            std::vector<std::uint8_t> key;
+            std::string shared_key;
+            """;
+
     private final CppSdk sdk = new CppSdk();
 
     @TempDir
@@ -171,12 +177,11 @@ final class CppManualTest {
 
     /** The guide's first block is a program, and each further one becomes the body of a function. */
     private Path writeGuide() throws IOException {
-        List<String> blocks = GUIDE.blocks("cpp");
-        StringBuilder program = new StringBuilder(blocks.getFirst());
-        program.append("std::string current_token() { return \"ann\"; }\n");
-        for (int i = 1; i < blocks.size(); i++) {
-            program.append("void block%d(ditto::Ditto &ditto, ditto::Store &store) {(void)ditto; (void)store;%n%s}%n"
-                    .formatted(i, blocks.get(i)));
+        StringBuilder program = new StringBuilder(GUIDE.blocks("cpp").getFirst()).append(SNIPPETS_HEAD);
+        List<String> snippets = GUIDE.snippetsWithTest("cpp", 1);
+        for (int i = 0; i < snippets.size(); i++) {
+            program.append("void block%d(std::shared_ptr<ditto::Ditto> ditto, ditto::Store &store) {%n".formatted(i))
+                    .append("(void)ditto; (void)store;%n%s}%n".formatted(snippets.get(i)));
         }
         return Files.writeString(folder.resolve("app.cpp"), program);
     }

@@ -3,6 +3,7 @@ package io.ibid.scenarios.csharp;
 import io.ibid.scenarios.DriverProgram;
 import io.ibid.scenarios.GuidePage;
 import io.ibid.scenarios.Sdk;
+import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.Programs;
@@ -10,6 +11,7 @@ import io.ibid.testkit.Reads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -28,12 +30,14 @@ public final class CsharpSdk extends Sdk {
             "UseSharedCompilation", "false");
 
     static final GuidePage GUIDE = GuidePage.of("csharp");
+    private static final GuidePage VALUES = new GuidePage(Checkout.ROOT.resolve("docs/reference/values.md"));
 
     private static final String SNIPPETS_HEAD = """
             #nullable enable
             using System.Text.Json.Serialization;
             using IbidSDK;
             using IbidSDK.Auth;
+            using IbidSDK.Sync;
             namespace Guide;
             """;
 
@@ -66,7 +70,8 @@ public final class CsharpSdk extends Sdk {
     /** Makes a method of each snippet. The types of a snippet follow its statements, and begin with a record. */
     private static String snippetsOfGuide() throws IOException {
         StringBuilder source = new StringBuilder(SNIPPETS_HEAD);
-        List<String> snippets = GUIDE.blocks("csharp");
+        List<String> snippets = new ArrayList<>(GUIDE.snippetsWithTest("csharp", 0));
+        snippets.addAll(VALUES.blocks("csharp"));
         for (int i = 0; i < snippets.size(); i++) {
             String[] parts =
                     snippets.get(i).replaceAll("(?m)^using IbidSDK.*", "").split("(?m)(?=^record )", 2);
@@ -74,6 +79,7 @@ public final class CsharpSdk extends Sdk {
                             .formatted(i))
                     .append("object Parameters => (ditto, args, cancellationToken);\n")
                     .append("internal static string CurrentToken() => \"ann\";\n")
+                    .append("internal static byte[] key = []; internal static string sharedKey = \"\";\n")
                     .append("async Task Run() {\n%s}}\n".formatted(parts[0]))
                     .append(parts.length == 2 ? parts[1] : "");
         }

@@ -24,16 +24,25 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class DartPackageTest {
     private static final GuidePage GUIDE = GuidePage.of("dart");
+    private static final GuidePage PLATFORMS =
+            new GuidePage(Checkout.ROOT.resolve("docs/reference/native-platforms.md"));
     private static final Path EXAMPLE = Checkout.ROOT.resolve("examples/dart");
 
     private static final String SNIPPETS_HEAD = """
             import 'dart:io';
             import 'dart:isolate';
+            import 'dart:typed_data';
 
             import 'package:ibid/ibid.dart';
 
             /// The function that the app supplies.
             Future<String> currentToken() async => 'ann';
+
+            /// The key that encrypts the database.
+            final key = Uint8List(32);
+
+            /// The key of the mesh.
+            final sharedKey = File('shop.pem').readAsStringSync();
 
             /// The snippets of the guide.
             final List<Future<void> Function(Ditto)> snippets = [
@@ -59,10 +68,10 @@ final class DartPackageTest {
 
     @Test
     void the_guide_installs_runs_and_compiles() throws Exception {
-        List<String> programs = GUIDE.blocks("dart");
-        Files.writeString(app.resolve("main.dart"), server.withPort(programs.getFirst()));
+        Files.writeString(
+                app.resolve("main.dart"), server.withPort(GUIDE.blocks("dart").getFirst()));
         StringBuilder snippets = new StringBuilder(SNIPPETS_HEAD);
-        for (String snippet : programs.subList(1, programs.size())) {
+        for (String snippet : GUIDE.snippetsWithTest("dart", 1)) {
             snippets.append("(ditto) async {{\n" + snippet + "}},\n");
         }
         Files.writeString(app.resolve("snippets.dart"), snippets + "];\n");
@@ -96,7 +105,7 @@ final class DartPackageTest {
     void the_build_hook_bundles_the_library() throws Exception {
         Files.writeString(
                 app.resolve("main.dart"), server.withPort(GUIDE.blocks("dart").getFirst()));
-        shell(GUIDE.installation(app) + GUIDE.script("ibid_bundle")).output();
+        shell(GUIDE.installation(app) + PLATFORMS.script("ibid_bundle")).output();
         Path shipped = Files.move(app.resolve("build/bundle"), folder.resolve("shipped"));
         FileTree.delete(app);
         server.assertSync(List.of(

@@ -11,6 +11,7 @@ import io.ibid.scenarios.SdkPackage;
 import io.ibid.scenarios.TaskListExample;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
+import io.ibid.testkit.GuideTabs;
 import io.ibid.testkit.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,8 @@ final class GoPackageTest {
             import ("context"; "errors"; "log"; "time"; "example.com/ibid/ditto")
 
             func currentToken() string { return "ann" }
+            var key []byte
+            var sharedKey string
             """;
 
     /** A program that needs the library, with a placeholder for the package that has the function Version. */
@@ -61,12 +64,11 @@ final class GoPackageTest {
 
     @Test
     void the_guide_installs_runs_and_compiles() throws Exception {
-        List<String> programs = GUIDE.blocks("go");
-        Files.writeString(app.resolve("main.go"), server.withPort(programs.getFirst()));
+        Files.writeString(
+                app.resolve("main.go"), server.withPort(GUIDE.blocks("go").getFirst()));
         StringBuilder snippets = new StringBuilder(SNIPPETS_HEAD);
-        for (String snippet : programs.subList(1, programs.size())) {
-            String end = snippet.lines().anyMatch(line -> line.startsWith("return")) ? "" : "return nil\n";
-            snippets.append("func _(ctx context.Context, db *ditto.Ditto) error {{\n" + snippet + end + "}}\n");
+        for (String snippet : GUIDE.snippets("go", 1)) {
+            snippets.append("func _(ctx context.Context, db *ditto.Ditto) error {{\n" + snippet + "return nil\n}}\n");
         }
         Files.writeString(app.resolve("snippets.go"), snippets);
         Files.copy(
@@ -75,9 +77,7 @@ final class GoPackageTest {
 
         shell(GUIDE.installation(app)).output();
         server.assertSync(List.of(shell("exec " + GUIDE.starts().getFirst())));
-        Files.writeString(
-                app.resolve("notes_test.go"),
-                GuidePage.of("testing").blocks("go").getFirst());
+        Files.writeString(app.resolve("notes_test.go"), GuideTabs.test("go"));
         shell("go vet . ./example").output();
         assertThat(shell("go test -v .").output()).contains("--- PASS: TestANoteIsStored");
     }

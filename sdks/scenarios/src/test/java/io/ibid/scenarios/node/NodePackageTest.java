@@ -19,15 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * calls, files and network errors, or no engine at all.
  */
 @Tag("slow")
-@Reads({
-    "docs/reference/javascript.md",
-    "docs/guide/attachments.md",
-    "docs/guide/logins.md",
-    "docs/guide/reading-and-writing.md",
-    "docs/guide/subscriptions.md",
-    "docs/guide/testing.md",
-    "docs/guide/undelivered.md"
-})
+@Reads({"docs/reference/javascript.md", "docs/reference/testing.md", "docs/guide"})
 final class NodePackageTest {
     private static Path nativePackage;
 

@@ -1,5 +1,6 @@
 package io.ibid.scenarios.python;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.scenarios.GuidePage;
@@ -7,7 +8,6 @@ import io.ibid.scenarios.NotesServer;
 import io.ibid.scenarios.ShopServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,6 +24,8 @@ final class PythonGuideTest {
 
             from ibid import Ditto, DittoConfig, DittoConfigConnect
 
+            key = bytes(range(32))
+
             def current_token() -> str:
                 return "manager"
 
@@ -32,6 +34,9 @@ final class PythonGuideTest {
                 ditto.auth.expiration_handler = lambda ditto, _: ditto.auth.login(current_token(), "staff")
                 ditto.sync.start()
             """;
+
+    /** The snippet that joins a mesh would use the LAN, so only its types are checked. */
+    private static final String NEVER_CALLED = "async def join_mesh(shared_key: str) -> None:\n";
 
     private final PythonSdk sdk = new PythonSdk();
 
@@ -53,19 +58,23 @@ final class PythonGuideTest {
 
     @Test
     void the_snippets_pass_mypy_and_run_in_their_order() throws Exception {
-        List<String> blocks = GUIDE.blocks("python");
-        Path notes = Files.writeString(folder.resolve("notes.py"), blocks.getFirst());
-        String body = String.join("\n", blocks.subList(1, blocks.size())).indent(4);
+        Path notes = Files.writeString(
+                folder.resolve("notes.py"), GUIDE.blocks("python").getFirst());
+        String body = GUIDE.snippetsWithTest("python", 1).stream()
+                .map(code -> code.contains("shared_key") ? NEVER_CALLED + code.indent(4) : code)
+                .collect(joining("\n"))
+                .indent(4);
         Path snippets =
                 Files.writeString(folder.resolve("snippets.py"), SNIPPETS_HEAD + body + "asyncio.run(main())\n");
-        Files.writeString(folder.resolve("car.jpg"), "a photo");
+        Files.writeString(folder.resolve("cat.jpg"), "a photo");
 
         try (ShopServer server = ShopServer.withoutTls(folder)) {
             server.execute("INSERT INTO takings DOCUMENTS ({'shop': 'west', 'cents': 990})", Map.of());
             assertThat(sdk.python(snippets, server.url()).in(folder).output())
-                    .containsSubsequence("west", "990", "FORM", "1 cars are sold");
-            assertThat(server.execute("SELECT * FROM cars WHERE color = 'green'", Map.of()))
-                    .hasSize(1);
+                    .containsSubsequence("west", "990", "FORM", "buy milk", "The server has the order");
+            assertThat(server.execute("SELECT dish FROM orders", Map.of())).containsExactly(Map.of("dish", "soup"));
+            assertThat(server.execute("SELECT title FROM archive", Map.of()))
+                    .containsExactly(Map.of("title", "buy oat milk"));
         }
         assertThat(folder.resolve("copy.jpg")).hasContent("a photo");
         sdk.python("-m", "mypy", "--strict", notes, snippets).output();

@@ -15,12 +15,14 @@ import io.ibid.scenarios.ScenarioSuite;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.FreePort;
+import io.ibid.testkit.GuideTabs;
 import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.Programs;
 import io.ibid.testkit.Reads;
 import io.ibid.testkit.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -202,7 +204,7 @@ final class RustTest extends ScenarioSuite {
 
     @Test
     @Tag("long")
-    void two_apps_of_the_guide_sync(@TempDir Path folder) throws Exception {
+    void two_apps_of_the_guide_sync_and_its_tabs_compile(@TempDir Path folder) throws Exception {
         GuidePage guide = GuidePage.of("rust");
         unpackedCrate(folder);
         Command.shell("set -e\n" + guide.installation(folder.resolve("out")))
@@ -217,12 +219,36 @@ final class RustTest extends ScenarioSuite {
                     .map(start -> Command.shell("exec " + start).in(app))
                     .toList());
         }
+
+        StringBuilder tabs = new StringBuilder(GuideTabs.test("rust"));
+        List<String> snippets = GuideTabs.snippets("rust");
+        for (int i = 0; i < snippets.size(); i++) {
+            tabs.append(asModule(i, snippets.get(i)));
+        }
+        Files.writeString(Files.createDirectory(app.resolve("tests")).resolve("tabs.rs"), tabs);
+        assertThat(inProject(app, "cargo test --test tabs").output()).contains("a_note_is_stored ... ok");
     }
 
     @Test
     @Tag("long")
     void the_default_features_pass_clippy() throws Exception {
         rust.cargo("clippy", "--features=default", "--", "-D", "warnings").output();
+    }
+
+    /** Wraps a snippet of the guide, which may end with a handle that an app would keep. */
+    private static String asModule(int number, String snippet) {
+        return """
+                #[allow(dead_code, unused_imports, unused_variables)]
+                mod snippet%d {
+                    use ibid::prelude::*;
+                    use serde_json::json;
+                    fn current_token() -> String { "ann".into() }
+                    async fn run(ditto: &Ditto, key: [u8; 32], shared_key: String) -> Result<(), Box<dyn std::error::Error>> {
+                        %s
+                        Ok(())
+                    }
+                }
+                """.formatted(number, snippet);
     }
 
     /** The crate's lock file and the lack of its features spare the build most dependencies. */

@@ -8,8 +8,10 @@ import io.ibid.scenarios.SdkPackage;
 import io.ibid.scenarios.TaskListExample;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
+import io.ibid.testkit.GuideTabs;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class SwiftPackageTest {
     private static final GuidePage GUIDE = GuidePage.of("swift");
+    private static final GuidePage VALUES = new GuidePage(Checkout.ROOT.resolve("docs/reference/values.md"));
     private static final GuidePage PHONES = new GuidePage(Checkout.ROOT.resolve("docs/internals/phones.md"));
 
     /** Swift buffers its output unless that goes to a terminal. */
@@ -31,6 +34,7 @@ final class SwiftPackageTest {
             import IbidSwift
             struct Car: Codable { let _id: String; var color: String }
             func currentToken() -> String { "ann" }
+            let key = Data(count: 32), sharedKey = ""
             """;
 
     private static final String TEST_TARGET =
@@ -60,10 +64,12 @@ final class SwiftPackageTest {
         Files.writeString(sources.resolve("main.swift"), server.withPort(blocks.get(0)));
         Files.writeString(app.resolve("Package.swift"), blocks.get(1) + TEST_TARGET);
         Path tests = Files.createDirectories(app.resolve("Tests/NotesTests"));
-        Files.writeString(tests.resolve("NotesTests.swift"), blocks.getLast());
+        Files.writeString(tests.resolve("NotesTests.swift"), GuideTabs.test("swift"));
         StringBuilder snippets = new StringBuilder(SNIPPETS_HEAD);
-        for (int n = 2; n < blocks.size() - 1; n++) {
-            snippets.append("@MainActor func snippet" + n + "(ditto: Ditto) async throws {\n" + blocks.get(n) + "}\n");
+        List<String> bodies = new ArrayList<>(GUIDE.snippets("swift", 2));
+        bodies.addAll(VALUES.blocks("swift"));
+        for (int n = 0; n < bodies.size(); n++) {
+            snippets.append("@MainActor func snippet" + n + "(ditto: Ditto) async throws {\n" + bodies.get(n) + "}\n");
         }
         snippets.append("func host(ditto: Ditto, radio: some DittoRadio, discovery: some DittoDiscovery, folder: URL,")
                 .append(" verifier: some DittoServerVerifier) async throws {\n")

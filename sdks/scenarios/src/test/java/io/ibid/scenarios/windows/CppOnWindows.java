@@ -1,13 +1,14 @@
 package io.ibid.scenarios.windows;
 
 import io.ibid.scenarios.GuidePage;
+import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Programs;
 import io.ibid.testkit.Reads;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The C++ SDK, compiled with MinGW and installed by CMake. */
-@Reads({"sdks/cpp", "docs/guide/cpp.md"})
+@Reads({"sdks/cpp", "docs/reference/native-platforms.md"})
 public final class CppOnWindows extends WindowsSdk {
     public CppOnWindows() {
         super("cpp");
@@ -27,6 +28,7 @@ public final class CppOnWindows extends WindowsSdk {
         Programs.require("x86_64-w64-mingw32-g++-posix");
         shell(folder, "mkdir ibid && tar -xzf ibid-cpp-*-windows-x64.tar.gz -C ibid --strip-components=1")
                 .output();
-        shell(folder, GuidePage.of("cpp").script("CMAKE_SYSTEM_NAME=Windows")).output();
+        GuidePage platforms = new GuidePage(Checkout.ROOT.resolve("docs/reference/native-platforms.md"));
+        shell(folder, platforms.script("CMAKE_SYSTEM_NAME=Windows")).output();
     }
 }
