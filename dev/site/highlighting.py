@@ -35,7 +35,7 @@ class DqlLexer(RegexLexer):
 @cache
 def lexer_for(language: str) -> Lexer:
     """Takes the name or the file extension of a language. An unknown language is plain text, as on GitHub."""
-    if language == "dql":
+    if language in ("dql", "sql"):  # DQL that no test runs is fenced as SQL
         return DqlLexer()
     try:
         return get_lexer_by_name(ALIASES.get(language, language))
