@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class WorkflowsTest {
     private static final Path WORKFLOWS = Project.ROOT.resolve(".github/workflows");
     private static final Pattern SCRIPT =
-            Pattern.compile("(?<=[\\s(])(\\./ibid|(\\.ci|dev)/[\\w./-]*\\w|[\\w./-]+\\.sh)");
+            Pattern.compile("(?<=[\\s(])(\\./ibid|(\\.ci|dev)/[\\w./-]*\\w|[\\w./-]+\\.sh\\b)");
 
     @Test
     @Tag("slow")
