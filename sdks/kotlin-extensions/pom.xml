@@ -62,7 +62,7 @@
       <properties><maven.test.skip>true</maven.test.skip></properties>
     </profile>
     <profile>
-      <!-- Javadoc cannot read Kotlin, and Maven Central requires a jar with that classifier. It holds the manual's page. -->
+      <!-- Javadoc cannot read Kotlin, and Maven Central requires a jar with that classifier. It holds the README. -->
       <id>libraries</id>
       <build>
         <plugins>
@@ -74,8 +74,8 @@
                 <goals><goal>jar</goal></goals>
                 <configuration>
                   <classifier>javadoc</classifier>
-                  <classesDirectory>${maven.multiModuleProjectDirectory}/docs/reference</classesDirectory>
-                  <includes><include>kotlin-extensions.md</include></includes>
+                  <classesDirectory>${project.basedir}</classesDirectory>
+                  <includes><include>README.md</include></includes>
                 </configuration>
               </execution>
             </executions>

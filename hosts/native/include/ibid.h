@@ -2,7 +2,7 @@
  *
  * A program opens a queue, and makes named calls through it, such as "database.open" and "store.execute". A request is
  * a JSON object or a CBOR map, and is answered in the same encoding. An empty request is CBOR without arguments. An
- * error is an object with "code" and "message".
+ * error is an object with "code" and "message". The file ibid-calls.md, beside this one, lists the calls.
  *
  * Any thread may call any function, but a signal handler may not. A request is copied before its function returns.
  * The library does not survive fork(): in the child of a process that has opened a queue, every queue is closed. */

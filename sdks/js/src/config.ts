@@ -12,7 +12,7 @@ export interface DittoConfigConnectServer {
 /** Has no server. */
 export interface DittoConfigConnectSmallPeersOnly {
   mode: 'smallPeersOnly';
-  /** Has no effect, and `sync.start` warns of that: only the LAN and radios use a shared key. */
+  /** The shared key of a mesh, for Node with `@ibid/native`. On the Wasm it has no effect, and `sync.start` warns of that. */
   privateKey?: string | null;
 }
 
@@ -38,7 +38,7 @@ export class DittoConfig {
     return new DittoConfig(DittoConfig.DEFAULT_DATABASE_ID, { mode: 'smallPeersOnly' });
   }
 
-  /** 1 to 64 letters, digits, `_` and `-`. */
+  /** 1 to 64 letters, digits, `_` and `-`. Only peers with the same id sync. */
   databaseID: string;
   connect: DittoConfigConnect;
   /** A path in Node, and a name in the origin's storage in a browser. The default is `ditto-` and the database id. */

@@ -35,6 +35,7 @@ const endings = new Map<Promise<void>, string>();
 
 /** An open database. All instances with the same directory share it: in a browser those of all tabs, and in Node those of one thread. */
 export class Ditto {
+  /** The package's version. */
   static readonly VERSION: string = VERSION;
 
   /** The directory against which a relative `persistenceDirectory` is resolved. In Node it is the working directory. */
@@ -42,6 +43,7 @@ export class Ditto {
     return platform.resolve('.');
   }
 
+  /** Whether the engine can run in this browser or Node. */
   static isEnvironmentSupported(): boolean {
     return platform.obstacle() === undefined;
   }

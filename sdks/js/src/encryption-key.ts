@@ -30,6 +30,7 @@ export class DittoEncryptionKey {
     return this.destroy();
   }
 
+  /** Hides the key, as `toJSON` does. */
   toString(): string {
     return 'DittoEncryptionKey[REDACTED]';
   }

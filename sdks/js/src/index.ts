@@ -1,3 +1,7 @@
+/**
+ * The database, which an app imports from `@ibid/sdk`. Begin with {@link Ditto}.
+ * @module
+ */
 import './class-tags.ts';
 
 export { Attachment, type AttachmentMetadata, type AttachmentSource, type AttachmentToken } from './attachment.ts';

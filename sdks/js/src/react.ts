@@ -76,7 +76,7 @@ export function useQuery<Q extends DocumentQuery, T extends RowOf<Q>>(
   args?: DQLQueryArguments,
   options?: QueryOptions,
 ): QueryState<T>;
-/** The live result of a SELECT on the local database. Arguments are compared by value. */
+/** The live result of a SELECT on the local database. It does not subscribe. Arguments are compared by value. */
 export function useQuery<T = Untyped>(query: string, args?: DQLQueryArguments, options?: QueryOptions): QueryState<T>;
 // biome-ignore lint/suspicious/noExplicitAny: rows are untyped by default, as those of execute
 export function useQuery<T = any>(query: string, args?: DQLQueryArguments): QueryState<T>;

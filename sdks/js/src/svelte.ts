@@ -52,7 +52,7 @@ export function useQuery<Q extends DocumentQuery, T extends RowOf<Q>>(
   args?: MaybeGetter<DQLQueryArguments | undefined>,
   options?: MaybeGetter<QueryOptions | undefined>,
 ): QueryState<T>;
-/** The live result of a SELECT on the local database. Arguments are compared by value. */
+/** The live result of a SELECT on the local database. It does not subscribe. Arguments are compared by value. */
 export function useQuery<T = Untyped>(
   query: MaybeGetter<string>,
   args?: MaybeGetter<DQLQueryArguments | undefined>,

@@ -29,6 +29,7 @@ export interface TransportConfigListenTCP {
   port: number;
 }
 
+/** Only for ported apps: no engine listens for HTTP. */
 export interface TransportConfigListenHTTP extends TransportConfigListenTCP {
   websocketSync: boolean;
   staticContentPath?: string;

@@ -72,7 +72,7 @@ export function useQuery<Q extends DocumentQuery, T extends RowOf<Q>>(
   args?: MaybeRefOrGetter<MaybeRefs<DQLQueryArguments> | undefined>,
   options?: MaybeRefOrGetter<MaybeRefs<QueryOptions> | undefined>,
 ): StateRefs<QueryState<T>>;
-/** The live result of a SELECT on the local database. Arguments are compared by value. */
+/** The live result of a SELECT on the local database. It does not subscribe. Arguments are compared by value. */
 export function useQuery<T = Untyped>(
   query: MaybeRefOrGetter<string>,
   args?: MaybeRefOrGetter<MaybeRefs<DQLQueryArguments> | undefined>,

@@ -63,21 +63,15 @@ test('the types keep the API of 0.3.0', () => {
   );
 });
 
-test('the reference names each export, and each member of an exported class', () => {
+test('the API reference covers each entry point', () => {
+  const read = (file) => JSON.parse(readFileSync(join(sources, file), 'utf8'));
+  const types = Object.values(read('package.json').exports).flatMap((entry) => entry.types ?? []);
+  const entryPoints = types.map((file) => file.replace('./types/', 'src/').replace('.d.ts', '.ts'));
+  assert.deepEqual(read('typedoc.json').entryPoints.sort(), entryPoints.sort());
+});
+
+test("the example of the manual's reference runs", () => {
   const reference = readFileSync(join(sources, '../../docs/reference/javascript.md'), 'utf8');
-  const documented = new Set(reference.match(/`[^`\n]+`/g).flatMap((code) => code.match(/\w+/g)));
-  const api = listApi(join(project(), 'node_modules/@ibid/sdk/types'));
-  const exported = api.flatMap((line) => /^\S+ exports (?:type )?(\w+)$/.exec(line)?.[1] ?? []);
-  const classes = api.flatMap((line) => /^class (\w+)/.exec(line)?.[1] ?? []).filter((name) => exported.includes(name));
-  const members = api.flatMap((line) => {
-    const [, owner, member] = /^(\w+): (?:(?:static|readonly|get|set) )*(\w+)/.exec(line) ?? [];
-    return classes.includes(owner) && member !== 'constructor' ? [member] : [];
-  });
-  assert.ok(exported.includes('useExecuteQuery') && members.includes('registerObserver'));
-  assert.deepEqual(
-    [...exported, ...members].filter((name) => !documented.has(name)),
-    [],
-  );
   assert.match(run(process.execPath, '--input-type=module', '-e', /```js\n(.*?)```/s.exec(reference)[1]), /blue/);
 });
 

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace IbidSDK.Internal;
 
-/// <summary>Reads the fields of decoded answers, which docs/reference/calls.md describes.</summary>
+/// <summary>Reads the fields of decoded answers, which hosts/native/include/ibid-calls.md describes.</summary>
 internal static class Replies
 {
     public static T Get<T>(this object? map, string name) => (T)((Fields)map!).GetValueOrDefault(name)!;

@@ -49,7 +49,7 @@ export interface SyncFinding {
   readonly detail: string | null;
 }
 
-/** A row of `system:undelivered` that a connection alone will not deliver. */
+/** A row of `system:undelivered` that a connection alone will not deliver: its reason is neither `waiting` nor `otherUser`. */
 export interface RefusedWork {
   readonly _id: Untyped;
   readonly collection: string;
@@ -70,6 +70,7 @@ export interface SyncStatus {
   readonly refused: readonly RefusedWork[];
   /** The reasons why something does not sync. */
   readonly findings: readonly SyncFinding[];
+  /** Null while nobody is logged in, and also after the login has expired. */
   readonly userID: string | null;
   /** True until the other properties are known. */
   readonly isLoading: boolean;
@@ -100,6 +101,7 @@ export interface DraftState<T> {
   readonly error?: DittoError;
 }
 
+/** `set` and `edit` throw while the draft has no `data`. */
 export interface DraftActions<T> {
   /** Changes one field. `undefined` removes it. */
   set<K extends Exclude<keyof T, '_id'> & string>(field: K, value: T[K]): void;

@@ -36,7 +36,10 @@ export class SyncedPair {
     await this.#waitUntil('connected', () => this.#bothHave(CONNECTED));
   };
 
-  /** Resolves when each database has stored all of the other's changes to which it subscribes. It fetches no attachments. */
+  /**
+   * Resolves when each database has stored all of the other's changes to which it subscribes. It fetches no attachments.
+   * It fails after 30 s by default, and at once without a link or a subscription.
+   */
   readonly awaitSync = async ({ timeoutMs = TIMEOUT_MS }: { timeoutMs?: number } = {}): Promise<void> => {
     this.#requireLink();
     if (await this.#neitherHas(SUBSCRIPTIONS)) {

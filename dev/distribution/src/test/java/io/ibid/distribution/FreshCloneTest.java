@@ -130,7 +130,7 @@ class FreshCloneTest {
     @Test
     void a_kotlin_project_can_do_without_native_code() throws Exception {
         String lines = "repositories { mavenLocal(); mavenCentral() }\n"
-                + Project.codeBlock(Project.ROOT.resolve("docs/reference/kotlin-extensions.md"), "exclude(module");
+                + Project.codeBlock(Project.ROOT.resolve("sdks/kotlin-extensions/README.md"), "exclude(module");
         assertThat(runWithGradle(Programs.require("gradle"), lines))
                 .contains("ibid-kotlin-", "ibid-lite-")
                 .doesNotContain("rocksdb");

@@ -241,7 +241,7 @@ class LibraryTest {
     @Test
     void theQueuesKnowEveryWatchOfTheReference() throws Exception {
         List<String> watches = Pattern.compile("(?m)^\\| `([\\w.]+)` \\| watch ")
-                .matcher(Files.readString(Checkout.ROOT.resolve("docs/reference/calls.md"))
+                .matcher(Files.readString(Checkout.ROOT.resolve("hosts/native/include/ibid-calls.md"))
                         .split("\n## The Wasm\n", 2)[0])
                 .results()
                 .map(row -> row.group(1))

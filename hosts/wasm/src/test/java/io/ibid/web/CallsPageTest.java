@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Keeps the reference and {@code hosts/wasm/README.md} equal to the calls of the Wasm host. */
 @Tag("slow")
-@Reads({"docs/reference/calls.md", "engine/calls/README.md", "hosts/wasm/README.md"})
+@Reads({"hosts/native/include/ibid-calls.md", "engine/calls/README.md", "hosts/wasm/README.md"})
 class CallsPageTest {
     private static final Pattern ROW =
             Pattern.compile("^\\| `([a-zA-Z]+\\.[a-zA-Z]+)` \\| (?:request|watch) \\|", Pattern.MULTILINE);
@@ -43,7 +43,7 @@ class CallsPageTest {
 
     @Test
     void eachCallHasOneRow() throws IOException {
-        String reference = page("docs/reference/calls.md");
+        String reference = page("hosts/native/include/ibid-calls.md");
         Set<String> nativeOnly = new TreeSet<>();
         String list = reference.substring(reference.indexOf("The Wasm lacks"), reference.indexOf("It adds [the calls"));
         NAME.matcher(list).results().forEach(found -> nativeOnly.add(found.group(1)));
@@ -69,7 +69,9 @@ class CallsPageTest {
                 }
             }
         }
-        String page = page("engine/calls/README.md") + page("docs/reference/calls.md") + page("hosts/wasm/README.md");
+        String page = page("engine/calls/README.md")
+                + page("hosts/native/include/ibid-calls.md")
+                + page("hosts/wasm/README.md");
         assertThat(fields).hasSizeGreaterThan(50);
         assertThat(fields)
                 .filteredOn(field -> !page.contains("`" + field + "`") && !page.contains('"' + field + '"'))

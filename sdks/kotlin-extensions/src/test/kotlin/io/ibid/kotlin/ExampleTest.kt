@@ -15,7 +15,7 @@ class ExampleTest {
     @Test
     fun the_only_kotlin_block_of_the_manual_is_the_compiled_example() {
         val source = Path("src/test/kotlin/io/ibid/kotlin/example/Garage.kt").readText()
-        val page = Path("../../docs/reference/kotlin-extensions.md").readText()
+        val page = Path("../../sdks/kotlin-extensions/README.md").readText()
         val blocks = Regex("```kotlin\n(.*?)```", RegexOption.DOT_MATCHES_ALL).findAll(page)
         assertThat(blocks.map { it.groupValues[1] }.toList()).containsExactly(source.substring(source.indexOf("import ")))
     }

@@ -1,5 +1,5 @@
 /**
- * The calls that only the native library has; {@code docs/reference/calls.md} specifies them. Each getter and setter of
+ * The calls that only the native library has; {@code hosts/native/include/ibid-calls.md} specifies them. Each getter and setter of
  * Ditto's API is one request, so that an SDK keeps no state and no rule.
  *
  * <p>{@link io.ibid.bridge.calls.CallHost} has those of one database, and

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keeps {@code docs/reference/calls.md} equal to the calls of the native library. */
+/** Keeps {@code hosts/native/include/ibid-calls.md} equal to the calls of the native library. */
 @Tag("slow")
 @Reads({"hosts/native/src/main", "engine/calls/src/main"})
 class CallsReferenceTest {
@@ -30,7 +30,7 @@ class CallsReferenceTest {
     private static final Pattern FIELD = Pattern.compile(
             "(?:\\.(?:has|text|optionalText|texts|integer|bytes|flag|struct|choice|get|put|with)\\(\\s*|(?:inArgument|Arguments\\.\\w+)\\(\\w+, )\"(\\w+)\"");
 
-    private final String page = Files.readString(Checkout.ROOT.resolve("docs/reference/calls.md"));
+    private final String page = Files.readString(Checkout.ROOT.resolve("hosts/native/include/ibid-calls.md"));
 
     CallsReferenceTest() throws IOException {}
 
