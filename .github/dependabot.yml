@@ -2,7 +2,7 @@
 version: 2
 updates:
   - package-ecosystem: maven
-    directories: [/, /examples/java, /examples/service, /hosts/native/image]
+    directories: [/, /dev/site/api, /examples/java, /examples/service, /hosts/native/image]
     schedule: { interval: monthly }
     groups:
       maven: { patterns: ["*"] }
@@ -45,6 +45,8 @@ updates:
     directories:
       - /dev/bench/native/peers
       - /dev/bench/web
+      # TypeDoc needs TypeScript 6.
+      - /dev/site/api
       - /examples/inspections
       - /examples/node
       - /sdks/js
@@ -84,7 +86,7 @@ updates:
       go: { patterns: ["*"] }
 
   - package-ecosystem: pip
-    directories: [/dev/site, /sdks/python]
+    directories: [/dev/site, /dev/site/api, /sdks/python]
     schedule: { interval: monthly }
     groups:
       python: { patterns: ["*"] }
