@@ -37,6 +37,8 @@ public final class Edit implements FieldWriter {
     /** Null unless the statement has begun with {@link #create}. */
     private @Nullable Creation creation;
 
+    private @Nullable Path unsharedStart;
+
     /** @param epoch the epoch that the counters of concurrent inserts share */
     private record Creation(Dot epoch, boolean existed, Predicate<Path> isDeclaredName) {}
 
@@ -210,7 +212,11 @@ public final class Edit implements FieldWriter {
                 ? CounterStarts.dot(path, epoch, value, dot, before)
                 : null;
         boolean wouldAddToHusk = isShown && !insert.existed() && current.equals(epoch);
-        if (isSuperseded || wouldAddToHusk || epoch.equals(dot) || (value != 0 && start == null)) {
+        boolean isUnshared = value != 0 && start == null;
+        if (isUnshared) {
+            unsharedStart = path;
+        }
+        if (isSuperseded || wouldAddToHusk || epoch.equals(dot) || isUnshared) {
             restart(path, value);
             return;
         }
@@ -218,6 +224,11 @@ public final class Edit implements FieldWriter {
             CounterStarts.add(document, key, start, new Cell.Counter(epoch, value, 0));
         }
         addToShare(key, epoch, 0);
+    }
+
+    /** Returns a counter that this insert has restarted because its value was not 0, or null if there is none. */
+    public @Nullable Path unsharedStart() {
+        return unsharedStart;
     }
 
     /** Sets a counter, and discards the increments that this event has not seen. */

@@ -178,10 +178,26 @@ class CounterStartTest {
         assertThat(one.items()).isEqualTo(result);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            MAP OF COUNTER | {'m':5,'n':5} | 1
+            MAP OF COUNTER | {'n':0} | 0
+            LIST (n COUNTER) | [{'_id':'a','n':5}] | 1
+            LIST (n COUNTER) | [{'_id':'a','n':0}] | 0
+            (n COUNTER) | {'n':5} | 0
+            """)
+    void an_insert_that_expects_others_warns_if_it_restarts(String type, String start, int warnings) {
+        ListPeer peer = new ListPeer(1, type);
+        play(peer, "inserts", start);
+        assertThat(peer.warnings).hasSize(warnings).allMatch(text -> text.contains("a COUNTER in the field items"));
+        assertThat(new ListPeer(2, type).insert(start).warnings).isEmpty();
+    }
+
     @Test
     void an_id_that_is_inserted_again_and_again_has_a_bounded_vector() {
         for (int day = 1; day <= 40; day++) {
             play("a deletes, a inserts " + day);
+            assertThat(peer("a").warnings).hasSize(day > 32 ? 1 : 0);
             assertThat(peer("a").items()).isEqualTo(String.valueOf(day));
             assertThat(peer("a").document().vv().size()).isEqualTo(1 + Math.min(day, 32));
         }

@@ -234,8 +234,22 @@ public final class Transaction implements Target {
         written(pending, target, "Insert");
         if (isUpsert && !(given instanceof Value.Missing)) {
             warning.addTo(warnings, Objects.requireNonNull(pending.record(image)));
+        } else if (policy == Conflict.NOTHING && !(given instanceof Value.Missing)) {
+            warnOfUnsharedStart(pending, edit);
         }
         return id;
+    }
+
+    /** DO NOTHING expects that other peers insert the same id, so a restart would discard their counts. */
+    private void warnOfUnsharedStart(Pending pending, Edit edit) {
+        Path counter = edit.unsharedStart();
+        if (counter != null) {
+            warnings.add(Warning.about(
+                    Objects.requireNonNull(pending.record(image)).row(),
+                    "the insert restarted a COUNTER in the field " + counter.key(0)
+                            + ", which may discard the counts of others who insert this id."
+                            + " Insert 0 there, and then increment"));
+        }
     }
 
     private static boolean isHusk(Record visible) {
@@ -258,6 +272,9 @@ public final class Transaction implements Target {
             fields.insert(edit, document);
         }
         written(pending, target, "Insert");
+        if (policy == Conflict.NOTHING) {
+            warnOfUnsharedStart(pending, edit);
+        }
     }
 
     /** Writes a document over a visible one, and returns whether that has written anything. */
