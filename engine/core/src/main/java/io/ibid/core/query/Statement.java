@@ -25,6 +25,7 @@ import io.ibid.core.query.execution.Schema;
 import io.ibid.core.query.execution.SchemaExecution;
 import io.ibid.core.query.execution.Settings;
 import io.ibid.core.query.execution.SettingsExecution;
+import io.ibid.core.query.execution.UnknownCollections;
 import io.ibid.core.query.explain.Profile;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.expression.Scope;
@@ -381,6 +382,9 @@ public final class Statement {
         Execution execution = execution(arguments, scope, writable::source);
         try {
             checkAliases(writable::source, scope);
+            if (checksSubqueryCollections()) {
+                UnknownCollections.warnings(subqueries, writable.source()).forEach(scope.warnings()::add);
+            }
             return switch (program) {
                 case Program.Insert insert -> execution.insert(insert, writable);
                 case Program.Update update -> execution.update(update, writable);
@@ -392,6 +396,14 @@ public final class Statement {
         } finally {
             scope.releaseMemory();
         }
+    }
+
+    /** A schema checks the names itself, and a restricted caller must not learn which collections exist. */
+    private boolean checksSubqueryCollections() {
+        return !subqueries.isEmpty()
+                && (program instanceof Program.Update || (program instanceof Program.Remove remove && !remove.evict()))
+                && options.schema().collections().isEmpty()
+                && (access == null || access.readsEverything());
     }
 
     /** Runs ADVISE AND PROVISION. The new indexes can be used once they are built, which may be after this returns. */
