@@ -209,6 +209,7 @@ final class ConnectorsCommandTest {
             reject();
             haltAndResync(postgres);
             changePassword(postgres);
+            deleteWithUnsentChange(postgres);
             delete(postgres);
 
             assertThat(succeed("audit"))
@@ -279,6 +280,20 @@ final class ConnectorsCommandTest {
                 "connectors update shop --password-file",
                 postgres.passwordFile().toString());
         awaitShown("\"state\":\"streaming\"");
+    }
+
+    private void deleteWithUnsentChange(LocalPostgres postgres) {
+        awaitShown("\"pendingEvents\":0");
+        postgres.sql(DATABASE, "TRUNCATE ibid.positions; UPDATE orders SET price = 5");
+        awaitShown("\"state\":\"halted\"");
+        succeed("dql", "UPDATE orders SET price = 6");
+        assertThat(run(KEY, "connectors delete shop").err()).contains("has not confirmed 1 of", "--keep ibid");
+
+        succeed(
+                "connectors create shop --keep ibid --table orders --postgres " + postgres.url(DATABASE)
+                        + " --password-file",
+                postgres.passwordFile().toString());
+        Wait.until(() -> postgres.sql(DATABASE, "SELECT * FROM orders"), List.of("a|6")::equals);
     }
 
     private void delete(LocalPostgres postgres) throws Exception {

@@ -131,6 +131,9 @@ final class UndoReport {
         names("refused").forEach(name -> lines.add(name + ": refused"));
         names("unselectedChildren")
                 .forEach(name -> lines.add(name + ": left out by --collection, although the deletion cascades to it"));
+        names("memberships")
+                .forEach(name -> lines.add(name + ": permissions depend on it, so removed members can regain access."
+                        + " Leave it out with --collection, or repeat the intended removals"));
         addRemark("insertions in the span, which stay", number(span, "inserted"));
         addRemark("evictions in the span, which stay", number(span, "evicted"));
         addRemark("attachments that the server has erased since", number(report, "erasedAttachments"));

@@ -7,7 +7,13 @@ import io.ibid.cli.Main;
 import io.ibid.cluster.archive.ArchiveSettings;
 import io.ibid.cluster.archive.ContinuousArchive;
 import io.ibid.cluster.objects.store.FolderStore;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.database.Database;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.query.data.ResultRow;
+import io.ibid.core.removal.LoginOnDevice;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Json;
@@ -108,6 +114,27 @@ class UndoCommandTest {
         }
         assertThat(server.audit("", KEY).stream().map(Json::write))
                 .anyMatch(entry -> entry.contains("\"undo\"") && entry.contains("\"written\":2"));
+    }
+
+    @Test
+    void the_preview_names_the_collections_whose_return_gives_access() throws Exception {
+        PermissionsTemplate template = PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse("""
+                {"sets": [{"name": "mine", "query": "SELECT product FROM members WHERE _id = :user"}],
+                 "read": {"queriesByCollection": {"products": ["_id IN {{mine}}"]}}}"""));
+        Grant grant = new Grant("dan", Permissions.ALL, Value.Struct.EMPTY, /* isServer= */ false, 0, Grant.NEVER);
+        LoginOnDevice login = new LoginOnDevice(PeerKey.parse(server.database.peerKey()), null, grant, template, 0);
+        Database core = server.database.engine().database();
+        server.database
+                .localState()
+                .awaitDurable(done -> login.record(core.writer(), core::published, () -> done.accept(null)));
+        write(server.database, "INSERT INTO members DOCUMENTS ({'_id': 'dan', 'product': 1})");
+        long mistake = write(server.database, "DELETE FROM products WHERE true");
+        write(server.database, "DELETE FROM members WHERE true");
+
+        assertThat(undo(0, "--from " + mistake))
+                .contains("members: permissions depend")
+                .doesNotContain("products: permissions");
+        assertThat(undo(0, "--from " + mistake + " --collection products")).doesNotContain("permissions");
     }
 
     @Test

@@ -260,6 +260,9 @@ public final class Connectors implements AutoCloseable {
                 throw e;
             }
             listeners.forEach(Runnable::run);
+            last.deletionWarnings()
+                    .forEach(warning ->
+                            LOG.warn("A connector of database {} is deleted: {}", database.databaseId(), warning));
             return last;
         });
     }

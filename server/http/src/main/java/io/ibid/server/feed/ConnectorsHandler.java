@@ -36,10 +36,7 @@ public final class ConnectorsHandler {
     }
 
     private Value.Struct describeWithWarnings(Exchange exchange, ConnectorStatus connector) {
-        List<Value> warnings = of(exchange).warnings(connector.name()).stream()
-                .<Value>map(Value::of)
-                .toList();
-        return describe(connector).with("warnings", new Value.Array(warnings));
+        return describe(connector).with("warnings", texts(of(exchange).warnings(connector.name())));
     }
 
     public void list(Exchange exchange) {
@@ -104,7 +101,7 @@ public final class ConnectorsHandler {
                 exchange,
                 "connector.delete",
                 definition(last).put("force", Value.of(force)).build());
-        exchange.sendJson(200, describe(last));
+        exchange.sendJson(200, describe(last).with("warnings", texts(last.deletionWarnings())));
     }
 
     private static boolean isForced(Exchange exchange) {
@@ -139,18 +136,8 @@ public final class ConnectorsHandler {
                 .put("error", problem == null ? Value.NULL : Value.of(problem.error()))
                 .put("remedy", problem == null ? Value.NULL : Value.of(problem.remedy()))
                 .put("failingSince", problem == null ? Value.NULL : time(problem.since()))
-                .put(
-                        "keyWarnings",
-                        progress.keyWarnings().isEmpty()
-                                ? Value.MISSING
-                                : new Value.Array(progress.keyWarnings().stream()
-                                        .<Value>map(Value::of)
-                                        .toList()))
-                .put(
-                        "missingTables",
-                        new Value.Array(progress.missingTables().stream()
-                                .<Value>map(Value::of)
-                                .toList()))
+                .put("keyWarnings", progress.keyWarnings().isEmpty() ? Value.MISSING : texts(progress.keyWarnings()))
+                .put("missingTables", texts(progress.missingTables()))
                 .put("pendingEvents", Value.of(connector.pendingEvents()))
                 .put("pendingBytes", Value.of(connector.pendingBytes()))
                 .put("waitingWrites", Value.of(waiting.writes()))
@@ -166,6 +153,10 @@ public final class ConnectorsHandler {
                 .put("pushedEvents", Value.of(progress.pushedEvents()))
                 .put("rejections", Value.of(progress.rejections()))
                 .build();
+    }
+
+    private static Value texts(List<String> texts) {
+        return new Value.Array(texts.stream().<Value>map(Value::of).toList());
     }
 
     private static Value time(Instant time) {

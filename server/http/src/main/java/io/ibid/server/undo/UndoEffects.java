@@ -7,8 +7,10 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What an undo does to the documents: the counts by collection, and the first changes. Confined to one thread. */
@@ -24,7 +26,7 @@ final class UndoEffects {
     void remove(String collection) {
         long[] removed = counts.remove(collection);
         if (removed != null) {
-            changed -= removed[Outcome.RESTORED.ordinal()] + removed[Outcome.REVERTED.ordinal()];
+            changed -= changedOf(removed);
             examples.removeIf(
                     example -> ((Value.Struct) example).get("collection").equals(Value.of(collection)));
         }
@@ -46,6 +48,17 @@ final class UndoEffects {
     boolean hasRestored(String collection) {
         long[] ofCollection = counts.get(collection);
         return ofCollection != null && ofCollection[Outcome.RESTORED.ordinal()] > 0;
+    }
+
+    /** Returns the collections in which documents are written. */
+    Stream<String> changedCollections() {
+        return counts.entrySet().stream()
+                .filter(each -> changedOf(each.getValue()) > 0)
+                .map(Map.Entry::getKey);
+    }
+
+    private static long changedOf(long[] ofCollection) {
+        return ofCollection[Outcome.RESTORED.ordinal()] + ofCollection[Outcome.REVERTED.ordinal()];
     }
 
     /** Returns the number of documents that are written. */

@@ -8,6 +8,7 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.UndoDecision;
 import io.ibid.core.store.image.Acknowledgement;
+import io.ibid.core.store.image.FirstArrivalTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
@@ -315,8 +316,17 @@ final class Undoing {
                 .put("obstacle", obstacle == null ? Value.NULL : Value.of(obstacle))
                 .put("refused", texts(tables.objections().keySet()))
                 .put("unselectedChildren", texts(tables.unselectedChildren(effects::hasRestored)))
+                .put("memberships", texts(membershipCollections(effects)))
                 .put("unaccepted", unaccepted == null ? Value.NULL : Value.of(unaccepted))
                 .build();
+    }
+
+    private List<String> membershipCollections(UndoEffects effects) {
+        try (Published state = database.published()) {
+            return effects.changedCollections()
+                    .filter(name -> FirstArrivalTable.isReadBySets(state.image(), name))
+                    .toList();
+        }
     }
 
     private interface MistakeFilter {

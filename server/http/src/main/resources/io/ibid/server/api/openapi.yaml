@@ -1915,7 +1915,7 @@ components:
         tableOptions: *tableOptions
         readOnly: *tableNames
         counters: {type: array, items: {type: string}}
-        warnings: {type: array, items: {type: string}, description: 'Only after a creation or a change of the tables: what may go wrong, such as a grant that a trigger lacks.'}
+        warnings: {type: array, items: {type: string}, description: 'After a creation or a change of the tables: what may go wrong, such as a grant that a trigger lacks. After a deletion: how many changes PostgreSQL may lack.'}
         slot: {type: string, description: Its replication slot in PostgreSQL.}
         retentionBytes: *int64
         createdAt: *time
@@ -2220,6 +2220,7 @@ components:
         erasedAttachments: {type: integer, format: int64, description: The removed attachments whose data the server has erased since.}
         obstacle: {type: string, nullable: true, description: Why the request cannot be applied as it is.}
         refused: {type: array, items: {type: string}, description: The connected collections whose undo would not be right. `obstacle` has the reasons.}
+        memberships: {type: array, items: {type: string}, description: The changed collections that the sets of logins read. Removed members can regain access.}
         unselectedChildren: {type: array, items: {type: string}, description: The collections to which a deletion cascades and that the request leaves out.}
         unaccepted: {type: string, nullable: true, description: The writes of an earlier run that PostgreSQL has not accepted. With `apply` they are an error.}
     SettingList:

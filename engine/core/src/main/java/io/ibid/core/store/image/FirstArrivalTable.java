@@ -37,6 +37,11 @@ public final class FirstArrivalTable {
         return LocalStateTable.put(TRACKED, collection, Value.TRUE);
     }
 
+    /** Returns whether the sets of any device's login have read the collection. */
+    public static boolean isReadBySets(Image image, String collection) {
+        return LocalStateTable.get(image.snapshot(), TRACKED, collection) != null;
+    }
+
     public static FieldArrivals arrivalsOf(Image image, Record record) {
         byte[] key = Keys.firstArrivals(image.collection(record.key().collection()), record.id());
         return new FieldArrivals(record, decode(key, image.snapshot().get(key), record.commit()));
@@ -64,8 +69,7 @@ public final class FirstArrivalTable {
     }
 
     private boolean isTracked(String collection) {
-        return trackedByName.computeIfAbsent(
-                collection, name -> LocalStateTable.get(base.snapshot(), TRACKED, name) != null);
+        return trackedByName.computeIfAbsent(collection, name -> isReadBySets(base, name));
     }
 
     /** Throws if the entry cannot be decoded. */
