@@ -152,6 +152,17 @@ test('a draft', async (t) => {
       leave({ draft, id });
       await until(async () => (await read()).note === 'ab');
     });
+
+    await scenario(`logs the edits that it discards after ${name}`, MANUAL, async ({ draft, id, failures }) => {
+      const { mock } = t.mock.method(load('@ibid/sdk').Logger, 'warning', () => {});
+      draft.set('guests', 3);
+      draft.save();
+      draft.set('note', 'typed');
+      leave({ draft, id });
+      await until(() => mock.calls.some((call) => call.arguments[0].includes('left without saving note.')));
+      mock.restore();
+      assert.deepEqual(failures, []);
+    });
   }
 
   await t.test('starts from an initial row, and treats any name as a field', async (t) => {

@@ -122,6 +122,18 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
     this.restart();
   }
 
+  /** Leaving is how many forms cancel, so it is no error. A cleanup may still save, and React may start the source again. */
+  protected override onStop(): void {
+    queueMicrotask(async () => {
+      await this.#lastSave;
+      const unsaved = this.#edits.unsaved();
+      if (unsaved && !this.isRunning) {
+        const fields = Object.keys(unsaved.edited).join(', ');
+        Logger.warning(`A draft of ${this.#collection} was left without saving ${fields}. Call save or discard first`);
+      }
+    });
+  }
+
   #requireData(): Fields {
     const { data } = this.getState();
     if (!data) {

@@ -69,6 +69,10 @@ export abstract class LiveSource<State extends object> {
     this.restart();
   }
 
+  protected get isRunning(): boolean {
+    return this.#stopFollowingUser !== undefined;
+  }
+
   protected get epoch(): UserEpoch | undefined {
     return this.ditto?.auth.epochs.current;
   }
@@ -88,7 +92,7 @@ export abstract class LiveSource<State extends object> {
   /** Replaces the observers, so that no result from before this call arrives. A stopped source gets no new ones. */
   protected restart(): void {
     this.#stopObserving?.();
-    this.#stopObserving = this.ditto && this.#stopFollowingUser ? this.observe(this.ditto) : undefined;
+    this.#stopObserving = this.ditto && this.isRunning ? this.observe(this.ditto) : undefined;
   }
 
   protected publish(state: State): void {

@@ -78,7 +78,7 @@ export interface SyncStatus {
 }
 
 export interface DraftOptions<T> {
-  /** By default each edit is saved at once. If false, only `save` writes, and leaving the form discards the edits. */
+  /** By default each edit is saved at once. If false, only `save` writes, and leaving the form discards the edits with a warning. */
   autoSave?: boolean;
   /** The document as the app has already read it, so that the form need not wait. */
   initial?: T;
