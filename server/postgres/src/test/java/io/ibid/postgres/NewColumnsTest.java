@@ -45,6 +45,20 @@ class NewColumnsTest extends ConnectorFixture {
         assertThat(shown("newColumns")).isEmpty();
     }
 
+    @Test
+    void a_secret_stays_hidden_if_its_column_swaps_names_with_another_and_back() throws Exception {
+        connectWith(OMIT);
+        sql("ALTER TABLE t ADD note text; UPDATE t SET note = 'open'");
+        awaitDocuments("SELECT note FROM t", "{'note':'open'}");
+        awaitConfirmation();
+        awaitState(Connector.State.STREAMING);
+        String swap =
+                "ALTER TABLE t RENAME pay TO x; ALTER TABLE t RENAME note TO pay; ALTER TABLE t RENAME x TO note;";
+        sql(swap + "UPDATE t SET n = 2;" + swap);
+        awaitDocuments("SELECT n FROM t", "{'n':2}");
+        assertThat(dql("SELECT note FROM t")).containsExactly(json("{'note':'open'}"));
+    }
+
     @Tag("long")
     @ParameterizedTest
     @EnumSource

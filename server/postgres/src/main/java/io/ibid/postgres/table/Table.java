@@ -40,10 +40,12 @@ public final class Table {
     /**
      * The fields that depend on the table's {@link ColumnHistory}.
      *
+     * @param present the names of all columns in their order, including those that do not sync
      * @param former the earlier names of each renamed column
      * @param hasHidden whether a column is hidden, or was when it was dropped
      */
     private record FieldNames(
+            List<String> present,
             Map<String, List<String>> former,
             Set<String> hidden,
             Set<String> held,
@@ -74,7 +76,8 @@ public final class Table {
                 storage,
                 selection,
                 all,
-                new FieldNames(Map.of(), selection.omitted, Set.of(), Set.of(), !selection.omitted.isEmpty()));
+                new FieldNames(
+                        List.of(), Map.of(), selection.omitted, Set.of(), Set.of(), !selection.omitted.isEmpty()));
     }
 
     private Table(TableChoice choice, Storage storage, Selection selection, List<Column> all, FieldNames fieldNames) {
@@ -256,6 +259,7 @@ public final class Table {
                 selection,
                 all,
                 new FieldNames(
+                        history.present().map(KnownColumn::name).toList(),
                         renamed.keySet().stream().sorted().collect(Collectors.groupingBy(renamed::get)),
                         Set.copyOf(hidden),
                         history.heldFields(),
@@ -270,7 +274,22 @@ public final class Table {
                 selection,
                 all,
                 new FieldNames(
-                        Map.of(), fieldNames.hidden, fieldNames.held, fieldNames.withdrawn, fieldNames.hasHidden));
+                        fieldNames.present,
+                        Map.of(),
+                        fieldNames.hidden,
+                        fieldNames.held,
+                        fieldNames.withdrawn,
+                        fieldNames.hasHidden));
+    }
+
+    /**
+     * Returns whether the names that the table still has stand in this order. PostgreSQL never reorders columns, so
+     * otherwise a name has meant another column, perhaps an omitted one.
+     */
+    public boolean hasColumnOrder(List<String> names) {
+        List<String> common =
+                names.stream().filter(fieldNames.present::contains).toList();
+        return common.equals(fieldNames.present.stream().filter(names::contains).toList());
     }
 
     /** Returns the names that a column had earlier, under which an older app still reads and writes it. */

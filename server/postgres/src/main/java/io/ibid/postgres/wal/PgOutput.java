@@ -166,7 +166,7 @@ final class PgOutput implements AutoCloseable {
                     if (!table.loggedColumns().stream().map(Column::name).allMatch(relation.logged::contains)) {
                         throw new Halt("it has not logged the ids of its rows for a time", "");
                     }
-                    if (hasUnseenName(relation, table)) {
+                    if (hasUnseenName(relation, table) || !table.hasColumnOrder(relation.columns)) {
                         throw new Halt("one of its columns had another name for a time", "");
                     }
                     return new Mapping(current, TableShape.asPublished(sql, table, relation.types), null);
