@@ -181,7 +181,7 @@ final class BackupCredentialsTest {
             assertThat(backUp(operator)).contains(secrets);
             assertThat(backUp(admin)).contains("admins-path").doesNotContain(secrets);
 
-            restore("second");
+            assertThat(restore("second")).contains("the feed own of database demo resumes");
             assertThat(backUp(admin)).contains("admins-path");
             restore("third");
             Wait.untilAsserted(() -> {

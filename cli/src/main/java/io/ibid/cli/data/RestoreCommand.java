@@ -13,7 +13,7 @@ import io.ibid.server.backup.BackupFile;
 import io.ibid.server.backup.Manifest;
 import io.ibid.server.backup.Restore;
 import io.ibid.server.database.RestorePoint;
-import io.ibid.server.feed.RestoredConnectors;
+import io.ibid.server.feed.RestoredFeeds;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.FileErrors;
 import io.ibid.transfer.message.Printable;
@@ -254,16 +254,16 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private Restore.Amendment amendment() {
-        return new WithConnectorNotes(new RestoredCredentials(
+        return new WithFeedNotes(new RestoredCredentials(
                 voidsCredentials, holdsLogins, Instant.now().truncatedTo(ChronoUnit.MILLIS)));
     }
 
-    private record WithConnectorNotes(Restore.Amendment credentials) implements Restore.Amendment {
+    private record WithFeedNotes(Restore.Amendment credentials) implements Restore.Amendment {
         @Override
         public List<String> apply(String databaseId, Path folder, DataCipher cipher, Checkpoint store)
                 throws IOException {
             List<String> notes = new ArrayList<>(credentials.apply(databaseId, folder, cipher, store));
-            notes.addAll(RestoredConnectors.notes(databaseId, store));
+            notes.addAll(RestoredFeeds.notes(databaseId, store));
             return notes;
         }
 
