@@ -275,6 +275,20 @@ final class NaiveAdditions {
         return new Value.Array(list);
     }
 
+    /** In an assignment, a function that finds an element by its id rejects objects of which none has one. */
+    static void requireIds(String name, List<Value> arguments) {
+        if (name.matches("(?i)array_(move|update|delete)")
+                && arguments.getFirst() instanceof Value.Array(List<Value> list)) {
+            List<Value> ids = list.stream()
+                    .filter(Value.Struct.class::isInstance)
+                    .map(element -> ((Value.Struct) element).get("_id"))
+                    .toList();
+            if (!ids.isEmpty() && List.of(Value.NULL, Value.MISSING).containsAll(ids)) {
+                throw new NaiveFunctions.Refusal(name + " of objects without ids");
+            }
+        }
+    }
+
     private static Value byId(String name, List<Value> list, Value id, Value last) {
         if (name.equals("array_update") && !(last instanceof Value.Struct)) {
             return last.equals(Value.NULL) ? last : Value.MISSING;

@@ -35,12 +35,14 @@ final class NaiveEvaluator {
     /** The GROUP BY keys by their text, with the values that the group shows. */
     private final Map<String, Value> keys;
 
+    private final boolean isAssigning;
+
     /**
      * @param aliases several: a row holds the documents of a join, each under its alias
      * @param rows the document, or those of the group, of which the first stands for all where there is no aggregate
      */
     NaiveEvaluator(List<String> aliases, List<Value.Struct> rows, Value.Struct parameters) {
-        this(aliases, rows, parameters, Map.of(), Map.of(), NaiveSubqueries.NONE);
+        this(aliases, rows, parameters, Map.of(), Map.of(), NaiveSubqueries.NONE, /* isAssigning= */ false);
     }
 
     private NaiveEvaluator(
@@ -49,13 +51,20 @@ final class NaiveEvaluator {
             Value.Struct parameters,
             Map<String, Value> variables,
             Map<String, Value> keys,
-            NaiveSubqueries subqueries) {
+            NaiveSubqueries subqueries,
+            boolean isAssigning) {
         this.subqueries = subqueries;
         this.aliases = aliases;
         this.rows = rows;
         this.parameters = parameters;
         this.variables = variables;
         this.keys = keys;
+        this.isAssigning = isAssigning;
+    }
+
+    /** Returns an evaluator for the values that an UPDATE assigns. */
+    NaiveEvaluator assigning() {
+        return new NaiveEvaluator(aliases, rows, parameters, variables, keys, subqueries, /* isAssigning= */ true);
     }
 
     /** The text by which GROUP BY keys are recognised. */
@@ -65,15 +74,15 @@ final class NaiveEvaluator {
     }
 
     NaiveEvaluator withKeys(Map<String, Value> groupKeys) {
-        return new NaiveEvaluator(aliases, rows, parameters, variables, groupKeys, subqueries);
+        return new NaiveEvaluator(aliases, rows, parameters, variables, groupKeys, subqueries, isAssigning);
     }
 
     NaiveEvaluator withVariables(Map<String, Value> known) {
-        return new NaiveEvaluator(aliases, rows, parameters, known, keys, subqueries);
+        return new NaiveEvaluator(aliases, rows, parameters, known, keys, subqueries, isAssigning);
     }
 
     NaiveEvaluator with(NaiveSubqueries others) {
-        return new NaiveEvaluator(aliases, rows, parameters, variables, keys, others);
+        return new NaiveEvaluator(aliases, rows, parameters, variables, keys, others, isAssigning);
     }
 
     /** Returns what a subquery of the current row sees. */
@@ -260,8 +269,11 @@ final class NaiveEvaluator {
                     ? value
                     : new Value.Array(List.of(Value.Struct.of(Map.of("value", value))));
         }
-        return NaiveFunctions.call(
-                call.name(), call.arguments().stream().map(this::evaluate).toList(), NOW_MS);
+        List<Value> arguments = call.arguments().stream().map(this::evaluate).toList();
+        if (isAssigning) {
+            NaiveAdditions.requireIds(call.name(), arguments);
+        }
+        return NaiveFunctions.call(call.name(), arguments, NOW_MS);
     }
 
     // ---- loops
@@ -300,7 +312,7 @@ final class NaiveEvaluator {
                 inside.put(loop.index(), keys.get(i));
             }
             inside.put(loop.variable(), values.get(i));
-            body.run(new NaiveEvaluator(aliases, rows, parameters, inside, this.keys, subqueries));
+            body.run(new NaiveEvaluator(aliases, rows, parameters, inside, this.keys, subqueries, isAssigning));
             if (loop.within()) {
                 visit(values.get(i), loop, body);
             }

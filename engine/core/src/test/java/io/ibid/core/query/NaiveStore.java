@@ -182,7 +182,8 @@ final class NaiveStore {
         for (Value id : ids) {
             NaiveDocument document = documents.get(DocumentId.of(id));
             NaiveEvaluator before = new NaiveEvaluator(
-                    List.of(alias), List.of(document.visible(definitions, strict)), OracleStore.ARGUMENTS);
+                            List.of(alias), List.of(document.visible(definitions, strict)), OracleStore.ARGUMENTS)
+                    .assigning();
             NaiveDocument shown = document.copy();
             for (Assignment assignment : update.assignments()) {
                 List<String> names = names(assignment);

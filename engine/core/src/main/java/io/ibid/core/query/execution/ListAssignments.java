@@ -34,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  * would remove the whole list on every peer. Confined to one UPDATE.
  */
 record ListAssignments(Program.Update update, Source source, Scope scope) {
-    ListAssignments {
-        scope.elementNotes = new ElementNotes(null);
-    }
 
     /** Returns whether an operand computes its value, and does not merely name one. */
     static boolean isComputed(Expression operand) {

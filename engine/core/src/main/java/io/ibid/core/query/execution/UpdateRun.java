@@ -14,6 +14,7 @@ import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Arithmetic;
+import io.ibid.core.query.function.ElementNotes;
 import io.ibid.core.query.preparation.AssignedPaths;
 import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.preparation.WriteCheck;
@@ -39,6 +40,7 @@ final class UpdateRun {
     private final MutationOutcome outcome;
     private final Source source;
     private final ListAssignments lists;
+    private final ElementNotes notesOutsideLists = new ElementNotes(null);
     private final CounterAssignments counters;
 
     UpdateRun(Execution execution, Program.Update update, Target target) {
@@ -74,7 +76,9 @@ final class UpdateRun {
         try (Cursor rows = execution.open(update, update.rows(), source)) {
             while (rows.next()) {
                 isFound = true;
+                scope.elementNotes = notesOutsideLists;
                 DocumentUpdate document = evaluate(execution.current());
+                scope.elementNotes = null;
                 if (document != null) {
                     check(document);
                     writes.submit(

@@ -54,7 +54,7 @@ public final class Scope implements Invocation, MisfitListener {
     /** The recent search queries. Their number is bounded, because each document may supply its own. */
     private @Nullable Map<String, SearchMatcher> searches;
 
-    /** Null unless the statement is an UPDATE. */
+    /** Null unless an UPDATE is computing what it assigns. Its WHERE and RETURNING evaluate as in a SELECT. */
     public @Nullable ElementNotes elementNotes;
 
     /** The keys of the current group, if the statement groups. */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The array functions that find an element by its {@code _id}, since an index from the screen may be stale. An unknown
- * id changes nothing, because another peer may have removed its element. An UPDATE fails if no object has an id.
+ * id changes nothing, because another peer may have removed its element. An assignment fails if no object has an id.
  */
 final class ElementFunctions {
 
@@ -24,7 +24,7 @@ final class ElementFunctions {
                 byId("array_delete", 2, (list, a, budget) -> delete(list, a[1])));
     }
 
-    /** Returns a function that, in an UPDATE, first passes its arguments to an action. */
+    /** Returns a function that, in an assignment, first passes its arguments to an action. */
     static Function noting(Function function, BiConsumer<ElementNotes, Value[]> action) {
         return Function.lenient(function.name(), function.argumentsMin(), function.argumentsMax(), (arguments, in) -> {
             ElementNotes notes = in.elementNotes();

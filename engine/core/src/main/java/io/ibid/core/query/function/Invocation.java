@@ -23,7 +23,7 @@ public interface Invocation {
     /** Returns the matcher for a search query. An execution parses each query once, and warns if it is too long. */
     SearchMatcher searchMatcher(String query);
 
-    /** Returns where the array functions of an UPDATE report what they do. It is null in other statements. */
+    /** Returns where the array functions of an assignment report what they do. It is null in other expressions. */
     @Nullable
     ElementNotes elementNotes();
 
