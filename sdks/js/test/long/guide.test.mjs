@@ -14,7 +14,7 @@ import { listen, startServer } from '../support/server.mjs';
 const page = (path) => readFileSync(join(repository, path), 'utf8');
 const guide = page('docs/guide/web.md');
 const frameworks = page('docs/guide/frameworks.md');
-const runtimes = page('docs/reference/javascript-runtimes.md');
+const runtimes = page('docs/reference/javascript.md');
 const block = (text, language, number = 1) => text.split(`\`\`\`${language}\n`)[number].split('```')[0];
 
 /** Does what that of Vite's template does. */
@@ -50,7 +50,7 @@ test('the code of the guide syncs two browsers and Node, and then a photo betwee
     'src/App.tsx': block(guide, 'tsx'),
     'src/Photos.tsx': block(frameworks, 'tsx'),
     'src/main.tsx': MAIN,
-    'node.js': database + block(runtimes, 'js'),
+    'node.js': database + block(runtimes, 'js', 2),
   };
   for (const [name, code] of Object.entries(files)) {
     writeFileSync(join(root, name), code);

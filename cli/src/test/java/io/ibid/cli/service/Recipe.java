@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the guide's recipes for identity providers. */
+/** Reads the reference's recipes for identity providers. */
 final class Recipe {
-    private static final Path PAGE = Path.of("../docs/reference/identity-providers.md");
+    private static final Path PAGE = Path.of("../docs/reference/logins.md");
 
     private Recipe() {}
 

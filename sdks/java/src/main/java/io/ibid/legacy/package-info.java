@@ -10,7 +10,7 @@
  * the callback of an update or a transaction propagates out of that call.
  *
  * <p>No class name is in both this package and {@code io.ibid}, so a program can import all of both. The manual's page
- * {@code docs/reference/query-builder.md} has the language of conditions.
+ * {@code docs/reference/dql.md} has the language of conditions.
  *
  * <h2>The same in DQL</h2>
  *

@@ -12,12 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the JavaScript tests that read pages of the manual, so that an edited page repeats only those. */
 @Tag("slow")
-@Reads({
-    "docs/reference/javascript.md",
-    "docs/reference/javascript-runtimes.md",
-    "docs/reference/testing.md",
-    "docs/guide"
-})
+@Reads({"docs/reference/javascript.md", "docs/reference/testing.md", "docs/guide"})
 class NpmManualTest {
     @BeforeAll
     static void pack() throws Exception {

@@ -24,8 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class DartPackageTest {
     private static final GuidePage GUIDE = GuidePage.of("dart");
-    private static final GuidePage PLATFORMS =
-            new GuidePage(Checkout.ROOT.resolve("docs/reference/native-platforms.md"));
+    private static final GuidePage PLATFORMS = new GuidePage(Checkout.ROOT.resolve("docs/reference/native-library.md"));
     private static final Path EXAMPLE = Checkout.ROOT.resolve("examples/dart");
 
     private static final String SNIPPETS_HEAD = """

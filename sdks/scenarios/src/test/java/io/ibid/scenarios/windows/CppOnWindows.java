@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The C++ SDK, compiled with MinGW and installed by CMake. */
-@Reads({"sdks/cpp", "docs/reference/native-platforms.md"})
+@Reads({"sdks/cpp", "docs/reference/native-library.md"})
 public final class CppOnWindows extends WindowsSdk {
     public CppOnWindows() {
         super("cpp");
@@ -28,7 +28,7 @@ public final class CppOnWindows extends WindowsSdk {
         Programs.require("x86_64-w64-mingw32-g++-posix");
         shell(folder, "mkdir ibid && tar -xzf ibid-cpp-*-windows-x64.tar.gz -C ibid --strip-components=1")
                 .output();
-        GuidePage platforms = new GuidePage(Checkout.ROOT.resolve("docs/reference/native-platforms.md"));
+        GuidePage platforms = new GuidePage(Checkout.ROOT.resolve("docs/reference/native-library.md"));
         shell(folder, platforms.script("CMAKE_SYSTEM_NAME=Windows")).output();
     }
 }
