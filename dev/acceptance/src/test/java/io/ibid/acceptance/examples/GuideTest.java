@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.acceptance.Launched;
 import io.ibid.testkit.FreePort;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,7 +70,10 @@ final class GuideTest {
         List<String> json = lines.subList(lines.indexOf("```json") + 1, lines.size());
         Files.write(folder.resolve("permissions.json"), json.subList(0, json.indexOf("```")));
         run("ibid example logins ").says("listening");
-        run("ibid serve ").says("ready http=");
+        Files.write(
+                folder.resolve("schema.dql"),
+                lines.stream().filter(line -> line.startsWith("COLLECTION ")).toList());
+        start(command("ibid serve ") + " --schema schema.dql").says("ready http=");
         run("staff:ann").says("ready");
         run("staff:bob").says("ready");
 
@@ -109,6 +116,29 @@ final class GuideTest {
             assertThat(album.toList())
                     .singleElement()
                     .satisfies(file -> assertThat(file).hasBinaryContent(photo));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void the_sample_webhook_gives_the_to_do_list_only_to_team_red() throws Exception {
+        read("guide/logins.md");
+        run("ibid example logins ").says("listening");
+
+        assertThat(askWebhook("tasks", "bob")).contains("\"tasks\":[\"true\"]");
+        assertThat(askWebhook("tasks", "eve"))
+                .contains("\"authenticated\":true")
+                .doesNotContain("tasks");
+        assertThat(askWebhook("other", "bob")).contains("\"authenticated\":false");
+    }
+
+    private String askWebhook(String database, String token) throws Exception {
+        String login = "{\"databaseID\": \"%s\", \"token\": \"%s\"}".formatted(database, token);
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + webhookPort + "/login"))
+                .POST(HttpRequest.BodyPublishers.ofString(login))
+                .build();
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            return client.send(request, HttpResponse.BodyHandlers.ofString()).body();
         }
     }
 
