@@ -2,6 +2,7 @@
 
 import argparse
 import json
+import re
 import shutil
 import signal
 import subprocess
@@ -14,6 +15,7 @@ from tempfile import TemporaryDirectory
 from typing import NoReturn
 
 from manual import Manual
+from search import extend_index
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
@@ -47,6 +49,12 @@ class QuietHandler(SimpleHTTPRequestHandler):
         """Only errors are logged."""
 
 
+def web_address(text: str) -> str:
+    if not re.fullmatch(r"https?://\S+", text):
+        raise argparse.ArgumentTypeError(f"{text!r} is no address such as https://example.com/ibid")
+    return text
+
+
 def parse_options() -> Options:
     parser = OptionParser(add_help=False, allow_abbrev=False)
     destination = parser.add_mutually_exclusive_group()
@@ -54,8 +62,8 @@ def parse_options() -> Options:
     destination.add_argument("--out", type=Path)
     parser.add_argument("--api", action="store_true")
     parser.add_argument("--strict", action="store_true")
-    parser.add_argument("--site-url")
-    parser.add_argument("--sources-url")
+    parser.add_argument("--site-url", type=web_address)
+    parser.add_argument("--sources-url", type=web_address)
     options = parser.parse_args(namespace=Options())
     if not 0 <= options.port <= 65535:
         parser.error("--port must be between 0 and 65535")
@@ -71,12 +79,14 @@ def build(work: Path, options: Options) -> None:
         sys.exit("error: the API references were not built; fix the error above, or leave out --api")
     print("building the site", file=sys.stderr)
     manual = Manual(ROOT, options.sources_url, [index.parent.name for index in api.glob("*/index.html")])
+    search_entries = manual.prepare_search()
     for link in sorted(manual.dead_links):
         print(f"{'error' if options.strict else 'warning'}: {link}", file=sys.stderr)
     if options.strict and manual.dead_links:
         sys.exit(1)
     manual.write(work / "docs")
     generate(work, {"nav": manual.menu, "site_url": options.site_url, "strict": options.strict})
+    extend_index(work / "site", search_entries)
     add_assets(work / "site/assets")
     if not options.site_url:
         (work / "site/404.html").unlink()  # its links are absolute

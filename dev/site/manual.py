@@ -4,6 +4,7 @@ import json
 import os
 import re
 import shutil
+import tomllib
 from collections.abc import Collection
 from pathlib import Path
 from typing import TypeAlias
@@ -12,10 +13,21 @@ from urllib.parse import quote, unquote, urlsplit
 from markdown_it.tree import SyntaxTreeNode
 
 from rendering import nodes, parse, plain_text, render
+from search import Entry, anchor_definitions
 
 Menu: TypeAlias = "list[dict[str, str | Menu]]"
 
 PICTURES = {".gif", ".jpg", ".png", ".svg", ".webp"}
+SEARCH_TERMS = "dev/site/search-terms.toml"
+# The pages whose tables define the names that readers look up, and the words before such a name in a result.
+# An earlier match in a title ranks higher, so these words keep `query/invalid` behind the headings about queries.
+DEFINING_PAGES = {
+    "reference/commands": "The command-line flag",
+    "reference/configuration": "The configuration key",
+    "reference/diagnosis": "In a diagnosis:",
+    "reference/errors": "The error code",
+    "reference/settings": "The system setting",
+}
 
 
 class Manual:
@@ -34,6 +46,21 @@ class Manual:
         self.menu = self._read_menu()
         while self._unlinked:
             self._link(self._unlinked.pop())
+
+    def prepare_search(self) -> list[Entry]:
+        """Returns the additions to the search index. It adds anchors and dead links, so call it before `write`."""
+        entries = []
+        for term, link in tomllib.loads((self._root / SEARCH_TERMS).read_text(encoding="utf-8")).items():
+            name, _, anchor = link.partition("#")
+            file = self._docs / name
+            if file in self._listed and file.exists() and (not anchor or anchor in self._anchors(file)):
+                entries.append(Entry(term, link.replace(".md", ".html")))
+            else:
+                self.dead_links.append(f"{SEARCH_TERMS}: the link {link} leads to no page or heading of the menu")
+        for name, prefix in DEFINING_PAGES.items():
+            if page := self._pages.get(self._docs / f"{name}.md"):
+                entries += anchor_definitions(page, f"{name}.html", prefix)
+        return entries
 
     def write(self, folder: Path) -> None:
         """Writes the input of the generator."""
@@ -71,6 +98,10 @@ class Manual:
             self._pages[file] = parse(text)
             self._unlinked.append(file)
         return self._pages[file]
+
+    def _anchors(self, file: Path) -> list[str]:
+        """Adds a page to the site, and returns the ids of its headings."""
+        return [str(block.attrs["id"]) for block in self._page(file).children if block.type == "heading"]
 
     def _reference_link(self, code: re.Match[str]) -> str:
         return f'<a href="../api/{code[1]}/index.html">{code[0]}</a>' if code[1] in self._references else code[0]
@@ -130,7 +161,7 @@ class Manual:
         if target.suffix in PICTURES:
             self._pictures.add(target)
             return address
-        anchors = [block.attrs["id"] for block in self._page(target).children if block.type == "heading"]
+        anchors = self._anchors(target)
         if url.fragment and unquote(url.fragment) not in anchors:
             self.dead_links.append(f"{page.relative_to(self._root)}: the link {link} leads to no heading")
         return url._replace(path=address.removesuffix(".md") + ".html").geturl()

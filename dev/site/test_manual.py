@@ -6,6 +6,7 @@ from unittest import TestCase
 
 from manual import Manual
 from rendering import parse, render
+from search import Entry
 
 
 class RenderingTest(TestCase):
@@ -62,6 +63,21 @@ class LinkTest(TestCase):
         assert '<a title="b.c in the sources">' in self.written("index.md")
         self.read(files, "https://example.com/tree/")
         assert 'href="https://example.com/tree/b.c"' in self.written("index.md")
+
+    def test_the_search_gets_terms_and_defined_names(self) -> None:
+        files = {
+            "docs/README.md": "- [Errors](reference/errors.md)",
+            "docs/reference/errors.md": "|a|b|\n|-|-|\n|`store/locked`|In use|\n|`word`||\n|`--twice`||\n|`--twice`||",
+            "dev/site/search-terms.toml": 'Faults = "reference/errors.md"\nGone = "reference/errors.md#gone"',
+        }
+        manual = self.read(files)
+        assert manual.prepare_search() == [
+            Entry("Faults", "reference/errors.html"),
+            Entry("The error code store/locked", "reference/errors.html#row-store-locked", "In use"),
+        ]
+        assert ["#gone" in link for link in manual.dead_links] == [True]
+        manual.write(self.root / "out")
+        assert '<tr id="row-store-locked">' in self.written("reference/errors.md")
 
     def test_only_a_built_reference_is_linked(self) -> None:
         self.read({"docs/README.md": "[a](reference/api.md)", "docs/reference/api.md": "`api/java/` `api/go/`"})
