@@ -109,6 +109,7 @@ record Marker(String database, String owner, String keyId, int format, String cl
                 ErrorCode.IO_ALREADY_EXISTS,
                 "the archive " + location + " belongs to another " + (isOfCluster() ? "cluster" : "server")
                         + ", whose main database is " + database
-                        + "; to take its place, run restore --archive into an empty data folder first. Otherwise give --archive a new, empty location");
+                        + "; to take its place, or if this server has lost its data folder, run restore --archive into an empty data folder first."
+                        + " Otherwise give --archive a new, empty location");
     }
 }
