@@ -46,6 +46,20 @@ class BacklogTest extends BacklogFixture {
 
     @Test
     @Tag("long")
+    void a_correction_of_an_evicted_document_is_listed_if_the_backend_has_written_its_field_since() throws Exception {
+        sql("CREATE TABLE t (id int PRIMARY KEY, price int CHECK (price > 0)); INSERT INTO t VALUES (1, 5)");
+        connectTables("{'t':{}}");
+        pushAfterNextWrite("UPDATE t SET price = -1", "UPDATE t SET price = 6");
+        sql("UPDATE t SET price = 7");
+        awaitDocuments("SELECT price FROM t", "{'price':7}");
+        dql("EVICT FROM t WHERE _id = 1");
+        sync();
+
+        assertThat(rows("t")).containsExactly("(1,7)");
+        awaitListed("{'id':1,'s':'23514','v':{'price':-1}}", "{'id':1,'s':'40001','v':{'price':6}}");
+    }
+
+    @Test
     void a_correction_arrives_after_the_server_has_evicted_its_undone_document() throws Exception {
         sql(
                 "CREATE TABLE t (id int PRIMARY KEY, price int CHECK (price > 0), note text); INSERT INTO t VALUES (1, 5, 'a')");

@@ -18,6 +18,7 @@ import io.ibid.postgres.store.Reread;
 import io.ibid.postgres.store.RetryNote;
 import io.ibid.postgres.store.StoredConfiguration;
 import io.ibid.postgres.store.TableRecords;
+import io.ibid.postgres.store.UndoneFields;
 import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
@@ -56,6 +57,9 @@ public final class StaleWrites {
     /** The documents whose last write was stale. They show its values until it is undone, so the next may build on them. */
     private final SequencedSet<DocumentKey> tainted = new LinkedHashSet<>();
 
+    /** @param mayCorrect whether only an eviction makes the change suspect, so that it may replace the value of an undo */
+    private record SuspectChange(PendingChange pending, boolean mayCorrect) {}
+
     StaleWrites(ConnectorStore store) {
         this.configuration = store.configuration();
         this.feed = store.feed();
@@ -92,26 +96,28 @@ public final class StaleWrites {
                 .collect(Collectors.toSet()));
         TableRecords records = configuration.tables();
         Map<String, Reread> rereads = records.rereads();
-        Map<Table, Map<Value, List<PendingChange>>> suspects = new HashMap<>();
+        Map<Table, Map<Value, List<SuspectChange>>> suspects = new HashMap<>();
         for (PendingChange pending : changes) {
             ConnectorEvent event = pending.change().event();
             Table table = pending.change().table();
             Value id = event.key().id().value();
             Reread reread = rereads.get(table.collection());
-            boolean isSuspect = suspects.getOrDefault(table, Map.of()).containsKey(id)
-                    || tainted.contains(event.key())
+            boolean mayBeBehindRow = tainted.contains(event.key())
                     || retries.contains(pending.sequence())
-                    || outdated.contains(pending.sequence())
                     || (reread != null && reread.isStale())
                     || precedes(event, records.repair(table.collection()));
+            boolean isOutdated = outdated.contains(pending.sequence());
+            boolean isSuspect = mayBeBehindRow
+                    || isOutdated
+                    || suspects.getOrDefault(table, Map.of()).containsKey(id);
             if (isSuspect && event.commit() != ConnectorEvents.COPY_COMMIT) {
                 suspects.computeIfAbsent(table, any -> new LinkedHashMap<>())
                         .computeIfAbsent(id, any -> new ArrayList<>())
-                        .add(pending);
+                        .add(new SuspectChange(pending, isOutdated && !mayBeBehindRow));
             }
         }
         Map<PendingChange, Refusal> stale = new TreeMap<>(Comparator.comparingLong(PendingChange::sequence));
-        for (Map.Entry<Table, Map<Value, List<PendingChange>>> entry : suspects.entrySet()) {
+        for (Map.Entry<Table, Map<Value, List<SuspectChange>>> entry : suspects.entrySet()) {
             try {
                 check(sql, entry.getKey(), entry.getValue(), stale);
             } catch (SQLException e) {
@@ -119,14 +125,16 @@ public final class StaleWrites {
                     throw e;
                 }
                 Refusal unchecked = new Refusal(e.getSQLState(), null, SqlErrors.describe(e), true);
-                entry.getValue().values().forEach(all -> all.forEach(change -> stale.put(change, unchecked)));
+                entry.getValue()
+                        .values()
+                        .forEach(all -> all.forEach(suspect -> stale.put(suspect.pending(), unchecked)));
             }
         }
         return stale;
     }
 
     private void check(
-            Connection sql, Table table, Map<Value, List<PendingChange>> byId, Map<PendingChange, Refusal> stale)
+            Connection sql, Table table, Map<Value, List<SuspectChange>> byId, Map<PendingChange, Refusal> stale)
             throws SQLException {
         List<Value> ids = List.copyOf(byId.keySet());
         for (int from = 0; from < ids.size(); ) {
@@ -157,14 +165,15 @@ public final class StaleWrites {
                                         HybridClock.milliseconds(write.dot().hlc()) <= repair.timeMs()));
     }
 
-    private void check(RowImage found, List<PendingChange> ofDocument, Map<PendingChange, Refusal> stale) {
+    private void check(RowImage found, List<SuspectChange> ofDocument, Map<PendingChange, Refusal> stale) {
         Value row = found.fields() == null ? Value.MISSING : found.fields();
-        for (PendingChange pending : ofDocument) {
+        for (SuspectChange suspect : ofDocument) {
+            PendingChange pending = suspect.pending();
             RowChange change = pending.change();
             Value next = change.patch().applyTo(row);
             DocumentKey key = change.event().key();
             List<Column> unseen =
-                    row instanceof Value.Struct present ? overwrittenUnseen(change, present, next) : List.of();
+                    row instanceof Value.Struct present ? overwrittenUnseen(suspect, present, next) : List.of();
             if (unseen.isEmpty()) {
                 row = next;
                 tainted.remove(key);
@@ -187,7 +196,8 @@ public final class StaleWrites {
     }
 
     /** @param next the row after the change, or a missing value */
-    private static List<Column> overwrittenUnseen(RowChange change, Value.Struct row, Value next) {
+    private List<Column> overwrittenUnseen(SuspectChange suspect, Value.Struct row, Value next) {
+        RowChange change = suspect.pending().change();
         List<Column> unseen = new ArrayList<>();
         for (Column column : change.table().columns()) {
             Value seen = change.oldValue(column);
@@ -195,11 +205,17 @@ public final class StaleWrites {
             boolean isOverwritten = next instanceof Value.Struct after
                     ? change.increment(column) == null && differs(seen, present, after.get(column.name()))
                     : !(seen instanceof Value.Missing) && !ColumnValues.areSame(seen, present);
-            if (isOverwritten) {
+            if (isOverwritten && !(suspect.mayCorrect() && correctsUndo(change, column, present))) {
                 unseen.add(column);
             }
         }
         return unseen;
+    }
+
+    private boolean correctsUndo(RowChange change, Column column, Value inRow) {
+        ConnectorEvent event = change.event();
+        return feed.read(image -> new UndoneFields(feed.entries(), image, event.key()))
+                .isCorrectedBy(event, change.field(column), inRow);
     }
 
     /** Of an object, only the written members count. */

@@ -147,7 +147,7 @@ public final class ConnectorDocumentWriter {
         transaction.delete(key.collection(), key.id());
         UndoneFields undone = new UndoneFields(keys, head, key);
         if (!undone.isEmpty()) {
-            transaction.put(undone.toRemoval());
+            undone.toRemovals().forEach(transaction::put);
         }
     }
 
@@ -158,7 +158,8 @@ public final class ConnectorDocumentWriter {
      */
     public void noteUndone(DocumentKey key, List<ConnectorEvent> events) {
         Dot written = transaction.dotOf(key);
-        if (written == null || transaction.source().find(key.collection(), key.id(), Typing.FLEXIBLE) == null) {
+        Row restored = transaction.source().find(key.collection(), key.id(), Typing.FLEXIBLE);
+        if (written == null || restored == null) {
             return;
         }
         UndoneFields undone = new UndoneFields(keys, head, key);
@@ -166,9 +167,9 @@ public final class ConnectorDocumentWriter {
                 .flatMap(event -> Stream.ofNullable(
                         event.origin() == ConnectorEvent.Origin.LOSS ? undone.correctionIn(event, head) : event))
                 .toList()
-                .forEach(event -> undone.add(event, written));
+                .forEach(event -> undone.add(event, written, restored.document()));
         if (!undone.isEmpty()) {
-            transaction.put(undone.toSidePut());
+            undone.toSidePuts().forEach(transaction::put);
         }
     }
 

@@ -50,7 +50,9 @@ public record ConnectorEntries(int feed) {
         /** The {@link RetryNote} of a document, by its collection and its id. */
         RETRY_NOTE,
         /** One of the {@link OvertakenUpdates}, by its document. */
-        OVERTAKEN_UPDATE
+        OVERTAKEN_UPDATE,
+        /** The digests of the values that those {@link #UNDONE} have restored. An undo by release 0.5.0 has none. */
+        RESTORED_DIGESTS
     }
 
     public ByteWriter key(Kind kind) {
