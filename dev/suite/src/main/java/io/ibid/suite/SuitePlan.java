@@ -144,7 +144,9 @@ final class SuitePlan {
         }
         if (part == LongPart.POSTGRES) {
             // The short tests run too, because this may be another PostgreSQL than that of the default suite.
-            return List.of(step("postgres", TestVariant.DEFAULT, part::contains));
+            return List.of(
+                    step("postgres", TestVariant.DEFAULT, part::contains),
+                    step("alone", TestVariant.ALONE, part::contains, "postgres"));
         }
         Predicate<TestClass> scaled = test -> part.contains(test) && test.isScaled();
         Predicate<TestClass> tagged = test -> part.contains(test) && !test.isScaled();

@@ -55,6 +55,7 @@ class SuiteCommandTest {
 
     @Test
     void the_parts_together_run_each_long_test_and_each_scaled_class_once() throws Exception {
+        checkout.write("dev/acceptance/src/test/java/PostgresTest.java", "    @Tag(\"alone\")");
         List<String> parts = checkout.test("--parts").output().lines().toList();
         for (String part : parts) {
             if (!part.equals("rocksdb")) { // it repeats the tests of other parts
@@ -67,6 +68,8 @@ class SuiteCommandTest {
                         "default-test long PlainTest.java",
                         "default-test long processes/KillTest.java",
                         "default-test long NewTest.java",
+                        "default-test all PostgresTest.java",
+                        "alone all PostgresTest.java",
                         "alone long processes/KillTest.java");
     }
 
