@@ -134,7 +134,7 @@ class ManualCodeTest {
             }
         }
         assertThat(blocks.stream().map(block -> block.name.replaceFirst("_md_.*", "")))
-                .contains("README", "java", "query_builder");
+                .contains("README", "java", "dql");
         compile(blocks);
     }
 
