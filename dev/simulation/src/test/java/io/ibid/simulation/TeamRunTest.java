@@ -71,6 +71,12 @@ class TeamRunTest {
 
     @Test
     @Tag("long")
+    void a_credential_is_exchanged_again_if_its_lost_values_had_returned_during_the_exchange() {
+        assertThat(countsOfIntactRuns(78, 78)).containsKey("exchanges");
+    }
+
+    @Test
+    @Tag("long")
     void a_share_that_is_upserted_across_a_failover_stays_in_a_full_credential() {
         assertThat(countsOfIntactRuns(7033, 7033)).containsKey("M8 older memberships");
     }

@@ -15,7 +15,9 @@ import io.ibid.core.value.Value;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,9 @@ final class SetsFollower {
 
     /** Responses stop growing once one takes this long, so that they stay within the server's deadline for the next request. */
     private static final long SLOW_RESPONSE_MS = 2_000;
+
+    /** Each exchange restarts the links to neighbours, so they end if the server keeps issuing what it has not offered. */
+    private static final int EXCHANGES_PER_MISMATCH = 3;
 
     private sealed interface Phase extends CheckedPhase<Phase> {
         record AwaitingRoot() implements Phase {}
@@ -65,6 +70,9 @@ final class SetsFollower {
 
     /** The offered and the held credential for which an exchange was requested last. */
     private List<MerkleSet.Hash> refreshed = List.of();
+
+    /** The evaluation times of the held credentials that were exchanged for that pair. */
+    private final Set<Long> exchangedTimesMs = new HashSet<>();
 
     /** @param onReady runs after READY, which SUBS and RESUME must follow */
     SetsFollower(ReceiveContext context, Runnable onReady) {
@@ -214,17 +222,27 @@ final class SetsFollower {
         refreshCredentialIfOutdated();
     }
 
-    /** Requests one exchange for each pair of credentials, since the held one may also be the newer one. */
+    /**
+     * Requests one exchange for each credential that differs from the offered one. An exchange brings the same values again
+     * if they have returned for a moment, and the server sends no difference for a change that it has already reverted.
+     */
     void refreshCredentialIfOutdated() {
         LoginSets login = context.access().login().sets();
         if (login == null || offeredCredential == null) {
             return;
         }
         List<MerkleSet.Hash> pair = List.of(offeredCredential, login.hash());
-        if (!pair.getFirst().equals(pair.getLast()) && !pair.equals(refreshed)) {
+        if (!pair.equals(refreshed)) {
+            refreshed = pair;
+            exchangedTimesMs.clear();
+        }
+        boolean isOutdated = !pair.getFirst().equals(pair.getLast());
+        if (isOutdated
+                && !exchangedTimesMs.contains(login.evaluatedAtMs())
+                && exchangedTimesMs.size() < EXCHANGES_PER_MISMATCH) {
+            exchangedTimesMs.add(login.evaluatedAtMs());
             context.session().refreshCredential();
         }
-        refreshed = pair;
     }
 
     @Override
