@@ -47,13 +47,13 @@ public final class KafkaCommand implements Callable<Integer> {
     @Option(
             names = "--brokers",
             paramLabel = "N",
-            description = "Number of brokers, 1 to 9. Three survive the loss of one. Default: as before, or 1.")
+            description = "Number of brokers, 1 to 9. Three survive the loss of one. Default: the folder's, or 1.")
     private @Nullable Integer brokers;
 
     @Option(
             names = "--port",
             paramLabel = "PORT",
-            description = "Port of the first broker; the others follow it. Default: as before, or free ports.")
+            description = "Port of the first broker; the others follow it. Default: the folder's, or free ports.")
     private @Nullable Integer port;
 
     @Parameters(
