@@ -15,11 +15,11 @@ import io.ibid.core.value.Value;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +72,7 @@ final class SetsFollower {
     private List<MerkleSet.Hash> refreshed = List.of();
 
     /** The evaluation times of the held credentials that were exchanged for that pair. */
-    private final Set<Long> exchangedTimesMs = new HashSet<>();
+    private final Set<Long> exchangedTimesMs = new TreeSet<>();
 
     /** @param onReady runs after READY, which SUBS and RESUME must follow */
     SetsFollower(ReceiveContext context, Runnable onReady) {
