@@ -10,6 +10,7 @@ import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.database.Database;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
+import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
@@ -113,6 +114,39 @@ class AutoFetchTest {
         fixture.lab.run(20_000);
         fixture.assertServerHas(video);
         assertThat(fixture.photos.flowedBytes()).isLessThan(70L * CHUNK);
+    }
+
+    @Test
+    void the_queued_blobs_of_a_session_that_has_ended_do_not_delay_other_fetches() {
+        Fixture fixture = new Fixture(Lab.slow(500_000)).fetching();
+        SimulatedPeer camera = fixture.lab.peer(false);
+        fixture.lab.start(camera, List.of(fixture.server));
+        int running = ChannelThreshold.AUTO_FETCH_RUNNING.intValue();
+        fixture.lab.network.cut(camera.address(), fixture.server.address());
+        List<Blob> photos = IntStream.range(0, 4 * running)
+                .mapToObj(i -> fixture.photos.share(camera, "p" + i, bytes(20_000 + i)))
+                .toList();
+        fixture.lab.network.healAll();
+        for (int step = 0; !Lab.knows(fixture.server, AttachmentLab.PHOTOS, "p0"); step++) {
+            assertThat(step).isLessThan(6_000);
+            fixture.lab.run(10);
+        }
+        camera.die(/* isPowerCut= */ false);
+        fixture.lab.run(10_000);
+
+        // Only the server refers to this blob, so its device does not offer it.
+        Blob logo = fixture.photos.add(fixture.device(), bytes(100));
+        fixture.photos.refer(
+                fixture.server,
+                AttachmentLab.PHOTOS,
+                "logo",
+                AttachmentToken.of(logo.id(), logo.length(), Value.Struct.EMPTY));
+        fixture.lab.run(60_000);
+        fixture.assertServerHas(logo);
+
+        fixture.lab.start(camera, List.of(fixture.server));
+        fixture.lab.run(30_000);
+        photos.forEach(fixture::assertServerHas);
     }
 
     @Test

@@ -109,6 +109,11 @@ public final class AutoFetch {
 
     void disconnected(AttachmentPeer peer) {
         newcomers.remove(peer);
+        // An attempt would wait in vain for this peer's response, and take the place of another.
+        if (newReferences.removeIf(reference -> reference.origin() == peer)) {
+            missed();
+        }
+
         attempts.values().forEach(attempt -> attempt.awaited.remove(peer));
         for (Sweep sweep : new @Nullable Sweep[] {newcomerSweep, retrySweep}) {
             if (sweep != null) {
