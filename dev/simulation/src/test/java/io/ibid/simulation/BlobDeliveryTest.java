@@ -30,6 +30,7 @@ import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.Disk;
 import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
@@ -718,6 +719,27 @@ class BlobDeliveryTest {
         assertThat(undelivered(till)).hasSize(1);
         fixture.connect(till, fixture.server);
         fixture.awaitDelivery(till, photo);
+    }
+
+    /** The first restore ends with a new store id, and the second returns to the one that the till has met before. */
+    @Test
+    void a_server_that_is_restored_to_a_known_store_id_is_offered_a_delivered_blob_again() {
+        Fixture fixture = new Fixture();
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        fixture.connect(till, fixture.server);
+        fixture.lab.run(1_000);
+        List<Disk> backups =
+                List.of(fixture.server.disk().copy(1), fixture.server.disk().copy(1));
+        Blob photo = fixture.photos.share(till, bytes(1_000));
+        fixture.awaitDelivery(till, photo);
+
+        for (Disk backup : backups) {
+            fixture.lab.run(5_000);
+            fixture.server.die(/* isPowerCut= */ false);
+            fixture.server.restore(backup, /* isNoticed= */ false);
+            fixture.startServer(fixture.server, /* fetches= */ false);
+            fixture.runUntil(() -> stores(fixture.server, photo), 60_000);
+        }
     }
 
     @Test

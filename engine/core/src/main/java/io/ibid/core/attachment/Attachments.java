@@ -33,6 +33,7 @@ import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,6 +179,11 @@ public final class Attachments implements SideChannel {
     /** Any thread. */
     public MissingBlobs missing() {
         return missing;
+    }
+
+    /** Marks all blobs as undelivered, unless that is recorded as done for this server's store. Loop only. */
+    public void auditFor(StoreId server) {
+        delivery.auditFor(server);
     }
 
     /** Returns whether this process has met a server of an earlier release, which sends no receipts. Any thread. */

@@ -198,7 +198,8 @@ public final class Database {
                 store::published,
                 writer,
                 sync.deliveries(),
-                done -> ownSets().whenApplied(done));
+                done -> ownSets().whenApplied(done),
+                attachments::auditFor);
         sync.deliveries().setKeeping(this::keeping);
         sync.deliveries().whenRolledBack(redelivery::onRollback);
         this.trimming =

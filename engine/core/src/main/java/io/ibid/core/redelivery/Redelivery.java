@@ -15,6 +15,7 @@ import io.ibid.core.store.Writer;
 import io.ibid.core.store.decision.DeliveryStatus;
 import io.ibid.core.store.decision.RedeliveryDecision;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,25 +43,31 @@ public final class Redelivery implements SideChannel {
     private final Writer writer;
     private final DeliveryStatus delivery;
     private final Consumer<Consumer<@Nullable Throwable>> whenRightsApplied;
+    private final Consumer<StoreId> auditBlobs;
     private final List<ServerLink> servers = new ArrayList<>();
 
     /** The {@code intactUpTo} of each server's failed checks. Its next session may no longer show the rollback. */
     private final Map<PeerKey, Long> unchecked = new TreeMap<>();
 
-    /** @param whenRightsApplied calls back with null once the store has the present rights, or with a failure */
+    /**
+     * @param whenRightsApplied calls back with null once the store has the present rights, or with a failure
+     * @param auditBlobs marks the blobs as undelivered that a server's store may lack
+     */
     public Redelivery(
             boolean isServer,
             Timers timers,
             Supplier<Published> published,
             Writer writer,
             DeliveryStatus delivery,
-            Consumer<Consumer<@Nullable Throwable>> whenRightsApplied) {
+            Consumer<Consumer<@Nullable Throwable>> whenRightsApplied,
+            Consumer<StoreId> auditBlobs) {
         this.isServer = isServer;
         this.timers = timers;
         this.published = published;
         this.writer = writer;
         this.delivery = delivery;
         this.whenRightsApplied = whenRightsApplied;
+        this.auditBlobs = auditBlobs;
     }
 
     @Override
@@ -147,6 +154,9 @@ public final class Redelivery implements SideChannel {
                 if (decided instanceof Decided.Failed(Throwable cause)) {
                     retry(intactUpTo, cause);
                     return;
+                }
+                if (decision.isAuditDue()) {
+                    auditBlobs.accept(link.storeId());
                 }
                 if (decision.suspected() > 0) {
                     log.warn(

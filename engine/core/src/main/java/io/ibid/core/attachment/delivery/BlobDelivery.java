@@ -56,6 +56,10 @@ public final class BlobDelivery implements DeliveryHooks {
         undelivered.audit(FOLDER, fetches.inventory, outgoing::wake);
     }
 
+    public void auditFor(StoreId server) {
+        undelivered.audit(server.bytes(), fetches.inventory, outgoing::wake);
+    }
+
     public void onCommit(Commit commit) {
         commit.givenUpBlobs().forEach(undelivered::discardIfForbidden);
         commit.givenUpBlobs().forEach(outgoing::onGivenUp);
@@ -74,7 +78,7 @@ public final class BlobDelivery implements DeliveryHooks {
             } else {
                 serversWithoutReceipts.add(store);
             }
-            undelivered.audit(store.bytes(), fetches.inventory, outgoing::wake);
+            auditFor(store);
         }
         outgoing.wake();
     }

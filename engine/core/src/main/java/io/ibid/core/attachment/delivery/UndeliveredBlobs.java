@@ -44,7 +44,7 @@ import org.slf4j.Logger;
  * <li>A blob that arrives from a device may have its last copy here, so a relay or a regional server must deliver it
  *     too.
  * <li>An <i>audit</i> marks every blob as undelivered when its state is unknown: in a folder of an earlier release, and
- *     for a server's store that this store has not met, as after a restore.
+ *     for a server's store that this store has not met, or that has lost commits.
  * </ul>
  */
 final class UndeliveredBlobs {

@@ -6,6 +6,7 @@ import io.ibid.core.store.image.DeliveredEviction;
 import io.ibid.core.store.image.DeliveredEvictions;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ public final class RedeliveryDecision implements Decision {
     private final List<Change.DocumentChange> redelivered = new ArrayList<>();
     private final List<SidePut> puts = new ArrayList<>();
     private long suspected;
+    private boolean isAuditDue;
 
     /** @param intactUpTo the server has this store's commits up to this one, if its store is still the same */
     public RedeliveryDecision(byte[] server, StoreId store, long intactUpTo, DeliveryStatus delivery) {
@@ -43,6 +45,11 @@ public final class RedeliveryDecision implements Decision {
         return suspected;
     }
 
+    /** Returns whether the blobs must be audited again, because the server may have lost some since the last audit. */
+    public boolean isAuditDue() {
+        return isAuditDue;
+    }
+
     /** Returns the number of copies that are delivered again. */
     public int redelivered() {
         return redelivered.size();
@@ -52,7 +59,13 @@ public final class RedeliveryDecision implements Decision {
     public Change decide(Head head) {
         DeliveredEvictions evictions = new DeliveredEvictions(head.image());
         Permissions permissions = LoginTable.presentPermissions(head.image());
-        boolean isNewStore = !store.equals(evictions.storeOf(server));
+        StoreId known = evictions.storeOf(server);
+        boolean isNewStore = !store.equals(known);
+        boolean mayHaveLostBlobs = isNewStore ? known != null : intactUpTo != ALL_COMMITS;
+        if (mayHaveLostBlobs && new UndeliveredBlobTable(head.image()).wasAudited(store.bytes())) {
+            puts.add(UndeliveredBlobTable.auditRemoval(store.bytes()));
+            isAuditDue = true;
+        }
         if (isNewStore) {
             puts.add(DeliveredEvictions.server(server, store));
         }
@@ -82,7 +95,7 @@ public final class RedeliveryDecision implements Decision {
         if (puts.isEmpty()) {
             return Change.NOTHING;
         }
-        return suspected > 0 ? head.localState(puts) : head.beside(puts);
+        return suspected > 0 || isAuditDue ? head.localState(puts) : head.beside(puts);
     }
 
     private boolean redeliver(DeliveredEviction entry, Permissions permissions) {

@@ -303,6 +303,10 @@ public final class UndeliveredBlobTable {
         return new SidePut(start(Keys.UNDELIVERED_AUDIT).bytes(occasion).toByteArray(), new byte[0]);
     }
 
+    public static SidePut auditRemoval(byte[] occasion) {
+        return new SidePut(audit(occasion).key(), null);
+    }
+
     // ---- keys
 
     private static ByteWriter start(byte kind) {
