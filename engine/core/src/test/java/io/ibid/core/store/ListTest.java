@@ -187,6 +187,8 @@ class ListTest {
         for (String call : List.of(
                 "array_update(items, 'x', {'n': 1})", "array_delete(items, 'x')", "array_move(items, 'x', NULL)")) {
             assertFails("UPDATE c SET items = " + call, "Give each element a string _id");
+            assertFails(
+                    "UPDATE c SET items = " + call.replace("items", "[{'id': 'x'}]"), "Give each element a string _id");
             assertThat(one.run("SELECT " + call + " FROM c")).isEqualTo("[{'id':'x'}]");
             assertThat(one.run("UPDATE c SET items = items WHERE " + call + " IS NOT NULL RETURNING " + call))
                     .isEqualTo("[{'id':'x'}]");

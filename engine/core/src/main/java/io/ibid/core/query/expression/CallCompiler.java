@@ -52,7 +52,7 @@ final class CallCompiler {
             throw new AssertionError("unbound function " + call.name());
         }
         Evaluator[] arguments = SearchArguments.compile(call, compiler).toArray(new Evaluator[0]);
-        if (!function.deterministic()) {
+        if (!function.isFoldable()) {
             compiler.markUnknown();
         }
         return new FunctionCall(function, arguments, compiler, call.at());

@@ -26,13 +26,14 @@ final class ElementFunctions {
 
     /** Returns a function that, in an assignment, first passes its arguments to an action. */
     static Function noting(Function function, BiConsumer<ElementNotes, Value[]> action) {
-        return Function.lenient(function.name(), function.argumentsMin(), function.argumentsMax(), (arguments, in) -> {
+        Function.NotingBody body = (arguments, in) -> {
             ElementNotes notes = in.elementNotes();
             if (notes != null) {
                 action.accept(notes, arguments);
             }
             return function.apply(arguments, in);
-        });
+        };
+        return Function.lenient(function.name(), function.argumentsMin(), function.argumentsMax(), body);
     }
 
     private static Function byId(String name, int arity, AddedArrayFunctions.OfArray body) {

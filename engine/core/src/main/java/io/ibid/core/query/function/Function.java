@@ -20,12 +20,20 @@ public record Function(
         Value apply(Value[] arguments, Invocation in);
     }
 
+    /** A body that uses the {@link ElementNotes} of an assignment, which exist only during an execution. */
+    interface NotingBody extends Body {}
+
     static Function strict(String name, int argumentsMin, int argumentsMax, Body body) {
         return new Function(name, argumentsMin, argumentsMax, true, true, body);
     }
 
     static Function lenient(String name, int argumentsMin, int argumentsMax, Body body) {
         return new Function(name, argumentsMin, argumentsMax, false, true, body);
+    }
+
+    /** Returns whether the compiler may evaluate a call whose arguments are constants. */
+    public boolean isFoldable() {
+        return deterministic && !(body instanceof NotingBody);
     }
 
     public Value apply(Value[] arguments, Invocation in) {
