@@ -10,6 +10,7 @@ import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Parser;
+import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.store.OracleDatabase;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
@@ -17,6 +18,8 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +33,10 @@ class SubqueryOracleTest {
     private static final int STORES = Boolean.getBoolean("ibid.long") ? 1_000 : 20;
     private static final int QUERIES = 20;
     private static final int MUTATIONS = 4;
+
+    /** A mutation must fail if a name without an alias occurs only in an outer collection. */
+    private static final Pattern FORGOTTEN_ALIAS = Pattern.compile(
+            "no document of (?<own>[ce]) has the field (?<field>[a-z_.]+), but one of (?<outer>[ce]) has");
 
     private final Coverage coverage = new Coverage();
 
@@ -68,7 +75,22 @@ class SubqueryOracleTest {
                 Map.of("c", run(database, "SELECT * FROM c", access), "e", run(database, "SELECT * FROM e", access));
         Command.Select select = (Command.Select) Parser.parse(query);
         Answers expected = new NaiveSubqueries(visible::get, Map.of()).answer(select);
-        List<Value.Struct> actual = run(database, statement, access);
+        List<Value.Struct> actual;
+        try {
+            actual = run(database, statement, access);
+        } catch (QueryException refusal) {
+            Matcher reason = FORGOTTEN_ALIAS.matcher(refusal.getMessage());
+            if (statement.equals(query) || !reason.lookingAt()) {
+                throw refusal;
+            }
+            String holders = "SELECT _id FROM %s WHERE " + reason.group("field") + " IS NOT MISSING";
+            assertThat(run(database, holders.formatted(reason.group("own")), access))
+                    .isEmpty();
+            assertThat(run(database, holders.formatted(reason.group("outer")), access))
+                    .isNotEmpty();
+            assertThat(run(database, "SELECT * FROM c", access)).isEqualTo(visible.get("c"));
+            return;
+        }
         if (!expected.allow(actual)) {
             assertThat(actual).as(statement).isEqualTo(expected.first());
         }
