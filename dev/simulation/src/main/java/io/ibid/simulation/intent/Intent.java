@@ -34,11 +34,25 @@ final class Intent {
     /** The ids of the lines in the wanted order. It is empty if the user has looked at an outdated order. */
     List<String> sequence = List.of();
 
+    /** Whether the statement makes the order exist. */
+    boolean isCreation;
+
     /** When the statement ran, by the clock of its peer. It is 0 until then. */
     long time;
 
     Intent(Set<Intent> seen) {
         this.seen = seen;
+    }
+
+    /** Withdraws what a creation has meant for one of the order's fields. */
+    void leaveAlone(String field) {
+        for (Map<String, ?> values : List.of(entered, started, set)) {
+            values.keySet().removeIf(path -> path.equals(field) || path.startsWith(field + "."));
+        }
+        if (field.equals("lines")) {
+            placed.clear();
+            sequence = List.of();
+        }
     }
 
     boolean follows(Intent other) {

@@ -45,6 +45,12 @@ final class IntentOracle {
         oracle.checkSequence();
     }
 
+    /** Returns whether one of these intents has created the order, and no deletion has followed it. */
+    static boolean exists(List<Intent> intents) {
+        return latest(intents, intent -> intent.isCreation || intent.removed.contains(Intent.ORDER)).stream()
+                .anyMatch(intent -> intent.isCreation);
+    }
+
     /** Returns the paths that are shown or were meant, except those inside absent lines. */
     private Set<String> paths() {
         Set<String> paths = new TreeSet<>(shown.keySet());

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** An app's access to one order during one transaction. It checks the order before and after a write, and the warnings. */
@@ -46,6 +47,18 @@ final class OrderScreen {
 
     boolean hasReceivedAll() {
         return received.size() == history.all().size();
+    }
+
+    /** Returns whether the order is deleted, and shows only what users have edited meanwhile. */
+    boolean showsHusk() {
+        return !stored.isEmpty() && !IntentOracle.exists(received);
+    }
+
+    /** Returns the fields that the order has, with whichever type. */
+    Set<String> presentFields() {
+        Set<String> names = new TreeSet<>(OrderValues.fields(stored).keySet());
+        names.addAll(OrderValues.fields(undeclared).keySet());
+        return names;
     }
 
     Intent newIntent() {

@@ -89,8 +89,11 @@ final class OrderUser {
             draft.create();
             boolean isNew = screen.stored.isEmpty();
             String policy = isNew && random.nextBoolean() ? "" : " ON ID CONFLICT DO NOTHING";
+            // Since 0.6.0, DO NOTHING revives a husk, and adds the fields that it lacks.
+            intent.isCreation = isNew || (screen.showsHusk() && app != OrderApp.RELEASED);
+            screen.presentFields().forEach(intent::leaveAlone);
             screen.write(
-                    isNew ? intent : screen.newIntent(),
+                    intent.isCreation ? intent : screen.newIntent(),
                     "INSERT INTO " + app.collection() + " DOCUMENTS (:order)" + policy,
                     Map.of("order", draft.copy()),
                     false);
