@@ -19,6 +19,9 @@ public final class DocumentScan implements Rows {
     /** The initial size of the reused buffer. It suffices for most documents, and grows for the others. */
     private static final int BYTES = 1024;
 
+    /** A larger record bypasses the buffer, because two more copies of it could exhaust a small heap. */
+    private static final int BUFFERED_BYTES_MAX = 256 << 10;
+
     private final Published snapshot;
     private final String collection;
     private final ReadSettings settings;
@@ -70,14 +73,17 @@ public final class DocumentScan implements Rows {
         Image image = snapshot.image();
         Supplier<byte[]> key = records::key;
         for (int length = records.nextValue(passing); length >= 0; length = records.nextValue(passing)) {
-            if (length > passing.length) {
+            boolean isBuffered = length <= BUFFERED_BYTES_MAX;
+            if (isBuffered && length > passing.length) {
                 passing = new byte[Math.max(length, 2 * passing.length)];
                 records.value(passing);
             }
-            Record record = image.passing(key, collection, idAt, passing, length);
+            Record record = isBuffered
+                    ? image.passing(key, collection, idAt, passing, length)
+                    : image.record(records.key(), collection, idAt, records.sharedValue());
             report(record);
             if (record.isVisible(settings.hideHusks()) && test.test(rows.row(record))) {
-                return rows.row(record.kept());
+                return rows.row(isBuffered ? record.kept() : record);
             }
         }
         report(null);
