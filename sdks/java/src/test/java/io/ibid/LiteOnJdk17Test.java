@@ -37,7 +37,7 @@ class LiteOnJdk17Test {
         Path backports = folder.resolve("backports");
         copyClasses(AcceptanceRun.class, "*", tests);
         copyClasses(Markers.class, "Markers*", tests);
-        copyClasses(Wait.class, "{Wait,Command,FreePort,Programs}*", tests);
+        copyClasses(Wait.class, "{Wait,Command,FreePort,LogLines,Programs}*", tests);
         copyClasses(CollectionBackports.class, "*", backports);
         copyClasses(ConcurrentBackports.class, "*", backports);
         Backport.main(new String[] {"jdk-only", tests.toString(), backports.toString()});
