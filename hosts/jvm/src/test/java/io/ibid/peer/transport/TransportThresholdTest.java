@@ -353,11 +353,11 @@ class TransportThresholdTest {
         }
     }
 
-    /** The handshake gets 500 bytes a second, which is more than it needs to continue. */
+    /** The handshake gets 2,000 bytes a second, which is ten times what it needs to continue. */
     @Test
-    @Tag("long") // the writer must never pause for 5 s
+    @Tag("long") // the writer must never pause for 500 ms
     void bytes_extend_a_handshake_up_to_a_bound() throws Exception {
-        Tuning impatient = production.with(TLS_HANDSHAKE_MS, 5_000).with(HANDSHAKE_EXTENSION_MS, 10_000);
+        Tuning impatient = production.with(TLS_HANDSHAKE_MS, 500).with(HANDSHAKE_EXTENSION_MS, 1_000);
         try (Network network = new Network(impatient, KEY)) {
             long startNs = System.nanoTime();
             try (Socket slow = network.rawClient()) {
@@ -365,14 +365,14 @@ class TransportThresholdTest {
                 assertThatThrownBy(() -> {
                             for (int i = 0; i < 800; i++) {
                                 slow.getOutputStream().write(new byte[20]);
-                                Thread.sleep(40);
+                                Thread.sleep(10);
                             }
                         })
                         .isInstanceOf(IOException.class);
             }
             assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs))
-                    .isGreaterThanOrEqualTo(15_000);
-            assertThat(network.far.reasons.take()).contains("did not finish within 5000 ms");
+                    .isGreaterThanOrEqualTo(1_500);
+            assertThat(network.far.reasons.take()).contains("did not finish within 500 ms");
         }
     }
 

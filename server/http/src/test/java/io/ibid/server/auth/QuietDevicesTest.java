@@ -58,19 +58,15 @@ final class QuietDevicesTest {
     @BeforeEach
     void start() throws IOException {
         provider = new FakeProvider();
-        grantLogins(LOGIN_SECONDS);
-        server = ShopFixture.server(folder, provider);
-        appender.start();
-        root.addAppender(appender);
-    }
-
-    private void grantLogins(int seconds) {
         String orders = "'orders':['_id.shop == `north`']";
         provider.replies(
                 200,
-                "{'authenticated':true,'userID':'ann','expirationSeconds':" + seconds + ",'permissions':{"
+                "{'authenticated':true,'userID':'ann','expirationSeconds':" + LOGIN_SECONDS + ",'permissions':{"
                         + "'read':{'everything':false,'queriesByCollection':{'menu':['true']," + orders + "}},"
                         + "'write':{'everything':false,'queriesByCollection':{" + orders + "}}}}");
+        server = ShopFixture.server(folder, provider);
+        appender.start();
+        root.addAppender(appender);
     }
 
     @AfterEach
@@ -150,9 +146,8 @@ final class QuietDevicesTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("long") // the second call has one second before the login expires
     void a_handler_that_hangs_once_is_called_again_before_the_login_expires() {
-        grantLogins(40); // the repeated call then has ten seconds, so a pause of the machine does no harm
         AtomicInteger calls = new AtomicInteger();
         try (Ditto till = ShopFixture.till(folder, ShopFixture.url(server))) {
             till.getAuth()
