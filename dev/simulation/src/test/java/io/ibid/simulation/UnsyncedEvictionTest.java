@@ -147,6 +147,22 @@ class UnsyncedEvictionTest extends SessionFixture {
         assertThat(Lab.knows(device, "orders", "a")).isFalse();
     }
 
+    @Test
+    void a_deletion_brings_back_no_husk_of_an_evicted_order_that_has_left_the_subscription() {
+        offlineWithAnOpenOrder(false);
+        lab.write(device, t -> Lab.set(t, "orders", "a", "status", "COMPLETE"));
+        lab.write(device, t -> Lab.evict(t, "orders", "a"));
+        lab.write(remote, t -> Lab.delete(t, "orders", "a"));
+        goOnline();
+
+        assertThat(Lab.knows(device, "orders", "a")).isFalse();
+        assertThat(retained(device)).isOne();
+
+        lab.subscribe(remote, ORDERS);
+        lab.run(5_000);
+        assertThat(Lab.field(remote, "orders", "a", "status")).isEqualTo("COMPLETE");
+    }
+
     static IntStream delaysMs() {
         return IntStream.range(0, 40).map(step -> 25 * step);
     }
