@@ -47,6 +47,30 @@ class RollbackTest extends SessionFixture {
         assertBothHistories(11 + 100 * offlineOpenings, device, server);
     }
 
+    /** The server's cached token ends before the unconfirmed unit, so it is valid in both histories. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_unit_that_a_failed_fsync_has_left_unconfirmed_returns_to_its_sender(boolean recoversFirst) {
+        connect();
+        open(device);
+        PowerCutStorage backup = device.disk().copy(7);
+        server.disk().inject(PowerCutStorage.Fault.SYNC_ERROR);
+        pay(device);
+        rollBack(device, backup);
+        lab.run(100);
+        if (recoversFirst) {
+            server.disk().repair();
+            lab.run(2_000);
+        }
+        restart(device, server);
+        server.disk().repair();
+        lab.run(SETTLE_MS);
+
+        assertThat(field(device, "state")).isEqualTo("paid");
+        note(device);
+        assertBothHistories(111, device, server);
+    }
+
     /** The backup holds an increment that the lost history has delivered, so it must not count twice. */
     @Test
     void a_write_that_was_undelivered_at_the_backup_counts_once() {

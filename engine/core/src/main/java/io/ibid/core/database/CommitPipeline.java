@@ -8,6 +8,7 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
+import io.ibid.core.store.UnconfirmedWriteException;
 import io.ibid.core.store.read.Published;
 import java.util.ArrayList;
 import java.util.List;
@@ -164,7 +165,8 @@ final class CommitPipeline {
                 keepUnconfirmed(group, nextGroup, failure);
             } else {
                 // A caller may repeat a write that has met a damaged file, but these may have taken effect.
-                Throwable cause = failure instanceof DamagedFileException ? ReadOnlyMode.unconfirmed(failure) : failure;
+                Throwable cause =
+                        failure instanceof DamagedFileException ? new UnconfirmedWriteException(failure) : failure;
                 phase = new Phase.Failed(cause);
                 failWaiting(group, cause);
             }
@@ -194,7 +196,7 @@ final class CommitPipeline {
         group.addAll(waiting);
         phase = Phase.IDLE;
         nextGroup = new ArrayList<>(group.stream().map(Entry::withoutOwner).toList());
-        Decided unconfirmed = new Decided.Failed(ReadOnlyMode.unconfirmed(failure));
+        Decided unconfirmed = new Decided.Failed(new UnconfirmedWriteException(failure));
         group.forEach(entry -> report(entry.done, unconfirmed));
     }
 

@@ -26,14 +26,6 @@ final class ReadOnlyMode {
                         && !(e instanceof PermanentStorageException));
     }
 
-    /** Returns the error for a write that the store has accepted, but could not make durable. */
-    static IbidException unconfirmed(Throwable failure) {
-        return new IbidException(
-                ErrorCode.STORE_BACKEND,
-                failure.getMessage() + "; the write is unconfirmed, and may take effect when the storage recovers",
-                failure);
-    }
-
     /** Returns why writes are rejected, or null while they are accepted. */
     @Nullable
     Throwable cause() {

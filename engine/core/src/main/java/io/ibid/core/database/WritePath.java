@@ -15,6 +15,7 @@ import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Store;
+import io.ibid.core.store.UnconfirmedWriteException;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Need;
@@ -324,7 +325,7 @@ public final class WritePath implements Writer {
 
     @RetriedOnFullHeap
     private static Outcome unconfirmed(Throwable cause) {
-        return failed(ReadOnlyMode.unconfirmed(cause));
+        return failed(new UnconfirmedWriteException(cause));
     }
 
     @RetriedOnFullHeap

@@ -102,6 +102,9 @@ public final class PeerProgress {
      */
     private Set<ContentHash> skippedVersions = Collections.emptySet();
 
+    /** See {@link #unconfirmedCommit()}. Not stored, since the next process reads the token of that commit. */
+    private long unconfirmedCommit;
+
     /** Null unless a round is due or unfinished. */
     private @Nullable AntiEntropyRound antiEntropy;
 
@@ -351,6 +354,18 @@ public final class PeerProgress {
 
     public void setLastReport(long report) {
         lastReport = report;
+    }
+
+    /**
+     * Returns our last commit with changes of the peer that the storage has left unconfirmed; 0 for none. Such a commit
+     * may take effect although the cached token ends before it, so that token cannot reveal that the peer has lost it.
+     */
+    public long unconfirmedCommit() {
+        return unconfirmedCommit;
+    }
+
+    public void onUnconfirmed(long commit) {
+        unconfirmedCommit = Math.max(unconfirmedCommit, commit);
     }
 
     public boolean isAntiEntropyDue() {

@@ -43,7 +43,9 @@ final class StagedUnit implements IncomingUnit {
 
     private final Refusals refusals = new Refusals();
     private final List<Message.NeededDocument> staleAtSender = new ArrayList<>();
+    private long commit;
     private int causalGaps;
+
     private int acceptedChanges;
 
     /**
@@ -145,6 +147,13 @@ final class StagedUnit implements IncomingUnit {
 
     /** Decides on a batch of a progressive backfill, under the write lock. */
     Proposal decideBatch(Head head) {
+        Proposal proposal = propose(head);
+        commit = proposal instanceof Change change && change.makesCommit() ? change.commitAfter(head.commitId()) : 0;
+        return proposal;
+    }
+
+    private Proposal propose(Head head) {
+
         if (review != null) {
             return review.decide(head, this, refusals);
         }
@@ -182,6 +191,11 @@ final class StagedUnit implements IncomingUnit {
     /** Returns how many documents arrived after a visible change that depends on them. */
     int causalGaps() {
         return causalGaps;
+    }
+
+    /** Returns the commit that the decision has proposed; 0 for none. */
+    long commit() {
+        return commit;
     }
 
     int acceptedChanges() {

@@ -3,6 +3,7 @@ package io.ibid.core.sync.receive;
 import io.ibid.core.removal.SelfGrantReview;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
+import io.ibid.core.store.UnconfirmedWriteException;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.decision.UnitPrebuild;
@@ -94,6 +95,8 @@ final class UnitWriter {
                     unit.onCommitted();
                     causalGaps += unit.causalGaps();
                     context.host().peers().traffic().countReceivedDocuments(unit.acceptedChanges());
+                } else if (decided instanceof Decided.Failed(UnconfirmedWriteException ignored)) {
+                    context.progress().onUnconfirmed(unit.commit());
                 }
                 if (isApplied(decided)) {
                     setAside.report(unit.refusals(), unit.report());

@@ -180,11 +180,12 @@ final class RemoteSubscription {
      * Stops assuming that the remote peer still has the versions that it sent us before this session, unless both
      * directions have a resume token. The peer's token shows that it has reported its evictions, and our token would
      * reveal that the peer was rolled back.
+     *
+     * @param uncovered our last commit whose changes our token may not cover; 0 for none
+     *
      */
-    void distrustOriginUpTo(long head, boolean lacksOwnToken) {
-        if (!isComplete() || lacksOwnToken) {
-            originTrustedAfter = head;
-        }
+    void distrustOriginUpTo(long head, long uncovered) {
+        originTrustedAfter = Math.max(isComplete() ? originTrustedAfter : head, uncovered);
     }
 
     /**

@@ -229,8 +229,8 @@ final class RemoteSubscriptions {
         }
     }
 
-    void distrustOriginsUpTo(long head, boolean lacksOwnToken) {
-        all.forEach(subscription -> subscription.distrustOriginUpTo(head, lacksOwnToken));
+    void distrustOriginsUpTo(long head, long uncovered) {
+        all.forEach(subscription -> subscription.distrustOriginUpTo(head, uncovered));
     }
 
     /** Returns how many subscriptions are in each phase. */

@@ -292,7 +292,10 @@ public final class Sender {
             return; // the link broke while we answered RESUME
         }
         try (Published snapshot = host.published()) {
-            subscriptions.distrustOriginsUpTo(snapshot.commitId(), session.mayResumeWithoutToken(snapshot));
+            long head = snapshot.commitId();
+            long uncovered = session.mayResumeWithoutToken(snapshot) ? head : 0;
+            subscriptions.distrustOriginsUpTo(
+                    head, Math.max(uncovered, host.progress(remote).unconfirmedCommit()));
         }
         transitionTo(Phase.STREAMING);
         pump.start();
