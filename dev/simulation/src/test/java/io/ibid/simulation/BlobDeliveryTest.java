@@ -579,6 +579,27 @@ class BlobDeliveryTest {
         assertThat(fixture.synced(till)).isGreaterThanOrEqualTo(commit);
     }
 
+    /** The server's change is the document's newest event, but it has not seen the token. */
+    @Test
+    void a_later_concurrent_change_does_not_count_as_the_drop_of_a_returning_users_token() {
+        Permissions readOnly = Permissions.parse("{\"read\": {\"everything\": true}}");
+        Fixture fixture = new Fixture();
+        SimulatedPeer till = fixture.device(readOnly);
+        fixture.lab.subscribe(till, ALL_PHOTOS);
+        Blob photo = fixture.photos.share(till, bytes(100));
+        fixture.lab.run(1_000);
+        fixture.lab.write(fixture.server, t -> Lab.insert(t, PHOTOS, "p", "note", "later"));
+        fixture.connect(till, fixture.server);
+
+        for (String user : List.of("a", "b", "a", "b")) {
+            fixture.logIn(till, user, readOnly);
+            fixture.lab.run(10_000);
+            assertThat(undelivered(till)).hasSize(1);
+        }
+        fixture.logIn(till, "a", Permissions.ALL);
+        fixture.awaitDelivery(till, photo);
+    }
+
     @Test
     void a_token_that_one_transaction_gives_up_and_writes_again_stays_undelivered() {
         Fixture fixture = new Fixture();

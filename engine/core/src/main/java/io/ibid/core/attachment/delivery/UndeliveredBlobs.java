@@ -141,7 +141,7 @@ final class UndeliveredBlobs {
                     && accepts.test(document)
                     && entries.get(id, document) == null
                     && !ReferenceTrust.isUnconfirmed(newest.image(), id, document)) {
-                puts.addAll(new Entry(id, document, Version.of(record.vv())).puts());
+                puts.addAll(new Entry(id, document, Version.of(record, id)).puts());
             }
             return false;
         });

@@ -1,6 +1,7 @@
 package io.ibid.core.store.image;
 
 import io.ibid.core.crdt.Cell;
+import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
@@ -19,8 +20,12 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -69,18 +74,35 @@ public final class References {
             return Collections.emptySortedSet();
         }
         SortedSet<AttachmentId> ids = new TreeSet<>();
+        forEachToken(record, (id, event) -> {
+            if (earlier == null || !earlier.covers(event)) {
+                ids.add(id);
+            }
+        });
+        return ids;
+    }
+
+    /** Returns the newest event that has written one of the document's tokens, for each blob. */
+    static SortedMap<AttachmentId, Dot> newestWrites(Record record) {
+        SortedMap<AttachmentId, Dot> events = new TreeMap<>();
+        if (!record.isTombstone() && record.mayHaveTokens()) {
+            forEachToken(record, (id, event) -> events.merge(id, event, BinaryOperator.maxBy(Dot::compareTo)));
+        }
+        return events;
+    }
+
+    private static void forEachToken(Record record, BiConsumer<AttachmentId, Dot> action) {
         Slots slots = record.typedSlots();
         for (int i = 0; i < slots.size(); i++) {
             Slot slot = slots.slot(i);
             for (int j = 0; j < slot.size(); j++) {
                 AttachmentId id =
                         slot.cell(j) instanceof Cell.Attachment(var token) ? AttachmentToken.idOf(token) : null;
-                if (id != null && (earlier == null || !earlier.covers(slot.dot(j)))) {
-                    ids.add(id);
+                if (id != null) {
+                    action.accept(id, slot.dot(j));
                 }
             }
         }
-        return ids;
     }
 
     /**

@@ -2,7 +2,6 @@ package io.ibid.core.store.image;
 
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Dot;
-import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.image.ReferenceTrust.Reference;
@@ -33,10 +32,15 @@ import org.jspecify.annotations.Nullable;
 public final class UndeliveredBlobTable {
     private final Image image;
 
-    /** The newest event of a version of a document. A later version that lacks the token has dropped it. */
+    /**
+     * The newest event that has written a token. A version that has seen it and lacks the token has dropped it. The
+     * document's newest event would not show that, because it may be concurrent with the token.
+     */
     public record Version(Dot newest) {
-        public static Version of(VersionVector vv) {
-            return new Version(vv.greatest());
+        /** If only a copy of the document has the token, the record's newest event stands in for the token's. */
+        public static Version of(Record record, AttachmentId id) {
+            return new Version(
+                    References.newestWrites(record).getOrDefault(id, record.vv().greatest()));
         }
 
         public static Version read(ByteReader in) {
@@ -248,11 +252,11 @@ public final class UndeliveredBlobTable {
             Set<AttachmentId> rewritten = before == null || old.isEmpty()
                     ? Collections.emptySortedSet()
                     : References.writtenAfter(before.vv(), after);
-            for (AttachmentId id : References.of(after)) {
+            References.newestWrites(after).forEach((id, event) -> {
                 if ((!old.contains(id) || rewritten.contains(id)) && BlobTable.isWhole(image.snapshot(), id)) {
-                    add(batch, new Entry(id, after.key(), localCommit, Version.of(after.vv()), author()));
+                    add(batch, new Entry(id, after.key(), localCommit, new Version(event), author()));
                 }
-            }
+            });
         }
     }
 
