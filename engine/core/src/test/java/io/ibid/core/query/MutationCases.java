@@ -143,6 +143,10 @@ final class MutationCases extends SelectCases {
         List<String> apply = new ArrayList<>();
         List<String> set = new ArrayList<>();
         List<String> unset = new ArrayList<>();
+        if (maybe(5)) {
+            apply.add(join(keyword("CHANGES FROM"), savedCopy(), keyword("TO"), savedCopy()));
+        }
+
         if (maybe(3)) {
             int count = 1 + below(2);
             for (int i = 0; i < count; i++) {
@@ -187,6 +191,17 @@ final class MutationCases extends SelectCases {
                 where(),
                 total(),
                 returning());
+    }
+
+    /** Returns registers that no other assignment names. {@code SaveTest} has the maps, counters and lists. */
+    private String savedCopy() {
+        List<String> fields = new ArrayList<>();
+        for (String name : List.of("note", "seat")) {
+            if (!maybe(3)) {
+                fields.add("'" + name + "': " + pick("1", "2.5", "'x'", "true", "NULL", "[1, 2]"));
+            }
+        }
+        return "{" + String.join(", ", fields) + "}";
     }
 
     private String target() {

@@ -185,6 +185,10 @@ final class NaiveStore {
                             List.of(alias), List.of(document.visible(definitions, strict)), OracleStore.ARGUMENTS)
                     .assigning();
             NaiveDocument shown = document.copy();
+            if (update.save() != null) {
+                save(document, update.save(), before, fields);
+            }
+
             for (Assignment assignment : update.assignments()) {
                 List<String> names = names(assignment);
                 boolean qualified = names.size() > 1 && names.getFirst().equals(alias);
@@ -192,6 +196,31 @@ final class NaiveStore {
             }
         }
         return new Outcome(ids, images(ids, update.target().collection(), strict));
+    }
+
+    private static void save(NaiveDocument document, Command.Save save, NaiveEvaluator before, NaiveFields fields) {
+        Value.Struct read = (Value.Struct) before.evaluate(save.read());
+        Value.Struct edited = (Value.Struct) before.evaluate(save.edited());
+        Value.Struct stored = document.visible(fields.definitions(), fields.strict());
+        for (Value.Struct copy : List.of(read, edited)) {
+            for (int i = 0; i < copy.size(); i++) {
+                String name = copy.name(i);
+                Value value = edited.get(name);
+                if (isSame(value, read.get(name)) || isSame(value, stored.get(name))) {
+                    continue;
+                }
+                if (value.equals(Value.MISSING)) {
+                    unset(document, List.of(name), fields);
+                } else {
+                    fields.assign(document, List.of(name), value);
+                }
+            }
+        }
+    }
+
+    /** For a save, NULL equals an absent value. */
+    private static boolean isSame(Value one, Value other) {
+        return one.equals(other) || List.of(Value.MISSING, Value.NULL).containsAll(List.of(one, other));
     }
 
     private static List<String> names(Assignment assignment) {
