@@ -75,10 +75,14 @@ public final class HybridClock {
         }
         last = max(successor(last), at(wallMs));
         if (StoreThreshold.CLOCK_LEASE_MS.observe(Long.compareUnsigned(last, ceiling) >= 0)) {
-            ceiling = max(
-                    at(Math.min(milliseconds(last) + StoreThreshold.CLOCK_LEASE_MS.value(), MILLISECONDS_MAX)), last);
+            ceiling = leaseAfter(last);
         }
         return last;
+    }
+
+    /** Returns the ceiling of a lease that is taken at this time. */
+    public static long leaseAfter(long hlc) {
+        return max(at(milliseconds(hlc) + StoreThreshold.CLOCK_LEASE_MS.value()), hlc);
     }
 
     /** Whether a time lies so far beyond a plausible wall time that only a wrong clock explains it. */

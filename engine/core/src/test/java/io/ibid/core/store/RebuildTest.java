@@ -89,6 +89,23 @@ class RebuildTest {
                 .isEqualTo(documents);
     }
 
+    @Test
+    void a_lease_that_is_lost_or_outdated_is_replaced_by_one_beyond_the_last_commit() {
+        Batch lost = new Batch();
+        lost.remove(Keys.meta(Keys.LEASE));
+        Batch outdated = new Batch();
+        outdated.put(Keys.meta(Keys.LEASE), Metadata.number(1));
+
+        for (Batch damage : List.of(lost, outdated)) {
+            MemoryStorage damaged = store.storage.fork();
+            damaged.write(damage);
+            try (Snapshot rebuilt = rebuild(damaged, false).snapshot()) {
+                assertThat(Metadata.lease(rebuilt))
+                        .isGreaterThan(Metadata.head(rebuilt).hlc());
+            }
+        }
+    }
+
     private static List<String> entries(MemoryStorage storage, byte table) {
         List<String> entries = new ArrayList<>();
         try (Snapshot snapshot = storage.snapshot();

@@ -1,5 +1,6 @@
 package io.ibid.core.store.check;
 
+import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.index.Index;
 import io.ibid.core.storage.Snapshot;
@@ -157,7 +158,16 @@ public final class Rebuild {
         indexDefinitions();
         feedDefinitions();
         chain(headCommit, hlc);
+        restoreLease(hlc);
         tables.endStep();
+    }
+
+    /** Replaces a lost lease of the clock, which would otherwise date new writes before the surviving ones. */
+    private void restoreLease(long headHlc) {
+        boolean isReadable = DamagedTables.problemOf(() -> Metadata.lease(tables.snapshot())) == null;
+        if (Long.compareUnsigned(isReadable ? Metadata.lease(tables.snapshot()) : 0, headHlc) < 0) {
+            tables.batch().put(Keys.meta(Keys.LEASE), Metadata.number(HybridClock.leaseAfter(headHlc)));
+        }
     }
 
     /**
