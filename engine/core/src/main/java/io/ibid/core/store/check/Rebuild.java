@@ -164,8 +164,14 @@ public final class Rebuild {
 
     /** Replaces a lost lease of the clock, which would otherwise date new writes before the surviving ones. */
     private void restoreLease(long headHlc) {
-        boolean isReadable = DamagedTables.problemOf(() -> Metadata.lease(tables.snapshot())) == null;
-        if (Long.compareUnsigned(isReadable ? Metadata.lease(tables.snapshot()) : 0, headHlc) < 0) {
+        long[] lease = {0};
+        tables.forEach(Keys.meta(Keys.LEASE), (key, value) -> {
+            ByteReader in = new ByteReader(value);
+            long stored = in.varint();
+            in.expectEnd();
+            lease[0] = stored;
+        });
+        if (Long.compareUnsigned(lease[0], headHlc) < 0) {
             tables.batch().put(Keys.meta(Keys.LEASE), Metadata.number(HybridClock.leaseAfter(headHlc)));
         }
     }

@@ -45,7 +45,6 @@ final class StagedUnit implements IncomingUnit {
     private final List<Message.NeededDocument> staleAtSender = new ArrayList<>();
     private long commit;
     private int causalGaps;
-
     private int acceptedChanges;
 
     /**
@@ -153,7 +152,6 @@ final class StagedUnit implements IncomingUnit {
     }
 
     private Proposal propose(Head head) {
-
         if (review != null) {
             return review.decide(head, this, refusals);
         }

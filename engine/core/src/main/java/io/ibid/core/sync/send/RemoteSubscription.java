@@ -182,7 +182,6 @@ final class RemoteSubscription {
      * reveal that the peer was rolled back.
      *
      * @param uncovered our last commit whose changes our token may not cover; 0 for none
-     *
      */
     void distrustOriginUpTo(long head, long uncovered) {
         originTrustedAfter = Math.max(isComplete() ? originTrustedAfter : head, uncovered);
