@@ -392,7 +392,6 @@ public final class SimulatedPeer {
         private @Nullable IbidException loginFailure;
         private final MemoryStorage scratch = new MemoryStorage();
         private final MemoryAccounts memory = MemoryAccounts.ofHeap(heapBytes);
-
         private final Database database;
 
         /** Null unless the peer has an app. */
@@ -410,7 +409,6 @@ public final class SimulatedPeer {
         }
 
         private Database open() {
-
             StoreIdentity identity = new StoreIdentity(databaseId, key, residence());
             FileDisk files = files();
             if (files == null || isServer) {
