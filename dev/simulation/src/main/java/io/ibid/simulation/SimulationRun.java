@@ -401,7 +401,7 @@ public final class SimulationRun implements Simulation {
     private boolean isAnythingStaged() {
         return inspection.get(() -> peers.stream()
                 .map(SimulatedPeer::process)
-                .anyMatch(process -> process != null && process.hasStagedChanges()));
+                .anyMatch(process -> process != null && process.stagedBytes() > 0));
     }
 
     private List<String> syncState() {

@@ -16,7 +16,6 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccounts;
-import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.RadioScheduler;
 import io.ibid.core.query.SubscriptionQuery;
@@ -391,7 +390,6 @@ public final class SimulatedPeer {
         private @Nullable Grant appliedGrant;
         private @Nullable IbidException loginFailure;
         private final MemoryStorage scratch = new MemoryStorage();
-        private final MemoryAccounts memory = MemoryAccounts.ofHeap(heapBytes);
         private final Database database;
 
         /** Null unless the peer has an app. */
@@ -409,25 +407,27 @@ public final class SimulatedPeer {
         }
 
         private Database open() {
+            MemoryAccounts memory = MemoryAccounts.ofHeap(heapBytes);
             StoreIdentity identity = new StoreIdentity(databaseId, key, residence());
             FileDisk files = files();
             if (files == null || isServer) {
                 return open(
                         identity,
                         wrapStorage.apply(
-                                Store.cached(files == null ? disk() : files.open(this::inBackground), memory)));
+                                Store.cached(files == null ? disk() : files.open(this::inBackground), memory)),
+                        memory);
             }
             SalvagingStorage salvaging = files.openSalvaging(
                     this::inBackground,
                     new StoreSalvage.Surroundings(identity, blobs, this, this),
                     () -> afterSalvage(this));
             Storage durable = Store.cached(salvaging, memory);
-            Database opened = salvaging.openSalvaged(durable, () -> open(identity, durable));
+            Database opened = salvaging.openSalvaged(durable, () -> open(identity, durable, memory));
             opened.salvageWith(salvaging);
             return opened;
         }
 
-        private Database open(StoreIdentity identity, Storage durable) {
+        private Database open(StoreIdentity identity, Storage durable, MemoryAccounts memory) {
             Env env = new Env(
                     this,
                     this,
@@ -677,11 +677,6 @@ public final class SimulatedPeer {
         public int stagedBytes() {
             return sizeOf(scratch::snapshot, new byte[0], null)
                     + sizeOf(disk::snapshot, Keys.savedSegments(), Keys.savedBlock(Long.MAX_VALUE, 0));
-        }
-
-        /** Returns whether a transfer holds changes, in a storage or in memory. */
-        public boolean hasStagedChanges() {
-            return stagedBytes() > 0 || memory.of(MemoryUse.SYNC_STAGING).usedBytes() > 0;
         }
 
         private static int sizeOf(Supplier<Snapshot> storage, byte[] from, byte @Nullable [] to) {

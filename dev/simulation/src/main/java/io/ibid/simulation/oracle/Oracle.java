@@ -5,7 +5,6 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.HybridClock;
-import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
@@ -833,24 +832,9 @@ public final class Oracle {
         if (!guarantees.user(receiver).rights().mayRead(has.key()) || !guarantees.wants(receiver, has, gets)) {
             return false;
         }
-        if (gets == null && has.isTombstone() && leavesUnwantedHusk(receiver, has, state)) {
-            return false;
-        }
         boolean mayBePurged = has.isTombstone() && guarantees.isOutlived(has.key()) && gets == null;
         boolean isOwed = !mayBePurged && guarantees.isOwed(sender, receiver, has);
         return (isOwed || !guarantees.restrictions().appliesNow(has.key())) && shares.count("I4", isOwed);
-    }
-
-    /** An evicted document returns only if a subscription selects its merge with the receiver's retained copy. */
-    private boolean leavesUnwantedHusk(int receiver, Record tombstone, Published state) {
-        Record copy = state.retained().toMerge(tombstone.key());
-        if (copy == null) {
-            return false;
-        }
-        Document merged = copy.document();
-        merged.merge(tombstone.document().extract(Known.NOTHING), 1);
-        Record husk = Record.of(tombstone.key(), merged);
-        return !husk.isTombstone() && !guarantees.wants(receiver, husk, null);
     }
 
     /**
