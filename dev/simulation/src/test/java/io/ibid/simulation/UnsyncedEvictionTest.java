@@ -163,6 +163,28 @@ class UnsyncedEvictionTest extends SessionFixture {
         assertThat(Lab.field(remote, "orders", "a", "status")).isEqualTo("COMPLETE");
     }
 
+    @Test
+    void a_device_relays_the_deletion_of_an_evicted_order_that_its_subscription_still_selects() {
+        offlineWithAnOpenOrder(false);
+        SimulatedPeer behind = lab.peer(false);
+        lab.start(behind, List.of(device), ORDERS);
+        lab.run(2_000);
+        assertThat(Lab.field(behind, "orders", "a", "status")).isEqualTo("OPEN");
+        Lab.process(behind).database().sync().disconnect(device.address());
+        lab.run(100);
+
+        lab.write(device, t -> Lab.set(t, "orders", "a", "note", "no ice"));
+        lab.write(device, t -> Lab.evict(t, "orders", "a"));
+        lab.write(remote, t -> Lab.delete(t, "orders", "a"));
+        goOnline();
+        goOffline();
+        Lab.process(behind).database().sync().connect(device.address());
+        lab.run(5_000);
+
+        assertThat(Lab.field(behind, "orders", "a", "note")).isEqualTo("no ice");
+        assertThat(Lab.row(behind, "orders", "a").get("status")).isNotEqualTo(Value.of("OPEN"));
+    }
+
     static IntStream delaysMs() {
         return IntStream.range(0, 40).map(step -> 25 * step);
     }

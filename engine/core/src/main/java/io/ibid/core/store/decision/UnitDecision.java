@@ -358,15 +358,23 @@ final class UnitDecision {
 
     /**
      * Whether a subscription selects the document. An evicted one is first merged with its retained copy, whose changes
-     * may have taken it out of the subscription.
+     * may have taken it out of the subscription. The deletion of a selected copy is wanted even if its husk lacks the
+     * selecting fields, because the peers behind this one would otherwise keep the document.
      */
     private boolean isSelected(DocumentKey key, Document incoming) {
         Record copy = retained.toMerge(key);
-        Document document = incoming;
-        if (copy != null) {
-            document = copy.document();
-            document.merge(incoming.extract(Known.NOTHING), 1);
+        if (copy == null) {
+            return matchesSubscription(key, incoming);
         }
+        Document document = copy.document();
+        if (!incoming.visible(false) && matchesSubscription(key, document)) {
+            return true;
+        }
+        document.merge(incoming.extract(Known.NOTHING), 1);
+        return matchesSubscription(key, document);
+    }
+
+    private boolean matchesSubscription(DocumentKey key, Document document) {
         if (!document.visible(false)) {
             Hint hint = document.hint();
             return unit.reception().selectsDeleted(key, hint == null ? Value.Struct.EMPTY : hint.fields());
