@@ -182,7 +182,7 @@ class UnsyncedEvictionTest extends SessionFixture {
         lab.run(5_000);
 
         assertThat(Lab.field(behind, "orders", "a", "note")).isEqualTo("no ice");
-        assertThat(Lab.row(behind, "orders", "a").get("status")).isNotEqualTo(Value.of("OPEN"));
+        assertThat(Lab.field(behind, "orders", "a", "status")).isEqualTo("nothing");
     }
 
     static IntStream delaysMs() {
