@@ -8,6 +8,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -128,6 +129,12 @@ class FreshCloneTest {
     }
 
     @Test
+    void a_new_project_runs_a_program_on_rocksdb() throws Exception {
+        assertThat(assertProjectRuns(printedDependency.replace("ibid-lite", "ibid-peer")))
+                .anyMatch(jar -> jar.getName().startsWith("rocksdbjni-"));
+    }
+
+    @Test
     void a_kotlin_project_can_do_without_native_code() throws Exception {
         String lines = "repositories { mavenLocal(); mavenCentral() }\n"
                 + Project.codeBlock(Project.ROOT.resolve("sdks/kotlin-extensions/README.md"), "exclude(module");
@@ -191,7 +198,11 @@ class FreshCloneTest {
 
     /** Makes a program that has RocksDB load its library. */
     private static String storeOption(String classPath) {
-        return "-Dibid.store=" + (classPath.contains("ibid-peer-") ? "rocksdb" : "sorted-files");
+        return "-Dibid.store=" + (hasRocksDb(classPath) ? "rocksdb" : "sorted-files");
+    }
+
+    private static boolean hasRocksDb(String classPath) {
+        return classPath.contains("ibid-peer-");
     }
 
     private static String forThisPlatform(String documentedText) throws IOException {
@@ -239,15 +250,11 @@ class FreshCloneTest {
         Project.assertTwoPeersRuns(folder, Command.JDK, unnamed, storeOption(path), "-cp", path, "app.TwoPeers");
         Project.assertTwoPeersRuns(
                 folder, Command.JDK, unnamed, storeOption(path), "-jar", folder.resolve("target/app-1.jar"));
-        Project.assertTwoPeersRuns(
-                folder,
-                runtime,
-                "--enable-native-access=rocksdbjni",
-                storeOption(path),
-                "-p",
-                path,
-                "-m",
-                "app/app.TwoPeers");
+        List<String> modular = new ArrayList<>(List.of(storeOption(path), "-p", path, "-m", "app/app.TwoPeers"));
+        if (hasRocksDb(path)) {
+            modular.addFirst("--enable-native-access=rocksdbjni");
+        }
+        Project.assertTwoPeersRuns(folder, runtime, modular.toArray());
         return Stream.of(libraries.split(File.pathSeparator)).map(File::new).toList();
     }
 
