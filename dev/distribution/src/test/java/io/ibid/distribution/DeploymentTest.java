@@ -39,16 +39,16 @@ class DeploymentTest {
         systemctl start ibid-backup
         """;
 
-    /** Writes a refund that no backup and no device has, waits until it is archived, and empties the server's disk. */
+    /** Writes a dish that no backup and no device has, waits until it is archived, and empties the server's disk. */
     private static final String LOSE_THE_DISK = """
-        ibid dql "INSERT INTO refunds DOCUMENTS ({'_id': 1, 'dish': 'pie'})"
+        ibid dql "INSERT INTO menu DOCUMENTS ({'_id': 1, 'name': 'pie'})"
         await_output 'ibid doctor --format json | grep -o "archiveLagMs.:[0-9]*"' 'archiveLagMs":0'
         systemctl kill --signal KILL ibid
         find /var/lib/ibid -mindepth 1 -delete
         """;
 
-    private static final String FIND_THE_REFUND = """
-        await_output 'ibid dql --format json "SELECT dish FROM refunds"' '{"dish":"pie"}'
+    private static final String FIND_THE_DISH = """
+        await_output 'ibid dql --format json "SELECT name FROM menu"' '{"name":"pie"}'
         """;
 
     @TempDir
@@ -66,7 +66,7 @@ class DeploymentTest {
                 between(BACKUP_PAGE, "### 1. ", "```text") + between(BACKUP_PAGE, "### 3. ", "After a few seconds");
         Path steps = Files.writeString(
                 folder.resolve("steps.sh"),
-                stepsOf(page) + LOSE_THE_DISK + stepsOf(restore) + FIND_THE_REFUND + NEXT_BACKUP);
+                stepsOf(page) + LOSE_THE_DISK + stepsOf(restore) + FIND_THE_DISH + NEXT_BACKUP);
         Path root = folder.resolve("root");
 
         String output = new Command(folder, "bash", MACHINE, steps)
