@@ -91,10 +91,17 @@ test('without the lock file, only one of two containers writes', needsNamespaces
       const directory = join(runtime.directory, `ended-${hasEnded}`);
       await tab.run(open, { directory });
       await tab.run(insert, 1);
+      // The first is paused, because any of its background writes would create the lock file again.
+      const firstPid = await tab.run(() => process.pid);
+      process.kill(firstPid, 'SIGSTOP');
       removeLockFiles(directory);
       const second = startContainer(directory);
-      assert.match(await second.outcome, /written/);
-      if (hasEnded) await second.end();
+      try {
+        assert.match(await second.outcome, /written/);
+        if (hasEnded) await second.end();
+      } finally {
+        process.kill(firstPid, 'SIGCONT');
+      }
       await assert.rejects(tab.run(insert, 3), /open it again/);
       await tab.run(close);
       if (!hasEnded) await second.end();
