@@ -280,8 +280,10 @@ final class DamageTest {
     /** Leaves a store whose process was killed, with everything in RocksDB's log. */
     private void writeLogged(Work work) throws IOException {
         NativeLibrary.load();
+        // No background thread may delete an obsolete file while the folder is copied.
         try (Settings settings = new Settings(Profile.SMALL);
-                RocksDB database = RocksDB.open(settings.options, original.toString())) {
+                RocksDB database =
+                        RocksDB.open(settings.options.setAvoidUnnecessaryBlockingIO(false), original.toString())) {
             work.run(database);
             database.syncWal();
             copy();
