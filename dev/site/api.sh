@@ -7,7 +7,7 @@ unset CDPATH
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 config=$root/dev/site/api
-sdks=(javascript kotlin kotlin-extensions java python dart swift csharp go rust cpp c)
+sdks=(javascript kotlin kotlin-extensions java python dart flutter swift csharp go rust cpp c)
 PATH=${JAVA_HOME:+$JAVA_HOME/bin:}$PATH
 
 has() { command -v "$1" > /dev/null; }
@@ -25,6 +25,7 @@ missing_for() {
     java | kotlin*) has mvn && at_least 21 javadoc --version || echo "Maven, and JDK 21 or newer" ;;
     python) at_least 3.10 python3 -c 'import ensurepip, sys; print(sys.version)' || echo "Python 3.10 or newer with venv" ;;
     dart) at_least 3.12 dart --version || echo "Dart 3.12 or newer" ;;
+    flutter) at_least 3.12 dart --version && flutter_folder > /dev/null || echo "Dart 3.12 or newer, and sdks/flutter/toolchain.sh install" ;;
     swift) with_swift docc --help &> /dev/null || echo "Swift 6 with docc" ;;
     csharp) has docfx && has npm && at_least 10 dotnet --version || echo "docfx, npm, and the SDK of .NET 10" ;;
     go) at_least 1.24 go version || echo "Go 1.24 or newer" ;;
@@ -35,6 +36,7 @@ missing_for() {
 
 install_node_tools() { cp "$config"/package{,-lock}.json . && npm ci --prefer-offline --ignore-scripts --no-audit; }
 with_swift() { "$root/sdks/swift/toolchain.sh" run "$@"; }
+flutter_folder() { "$root/sdks/flutter/toolchain.sh" check; }
 maven() { MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -B -Dfast -f "$config/pom.xml" "-Dapi.work=$PWD" "$@"; }
 
 # Prints a Markdown file with its links as plain text, since their targets are not in a reference.
@@ -90,12 +92,32 @@ build_python() {
   PYTHONPATH=$root/sdks/python/src "$venv/bin/python" -B -m pdoc --no-show-source --output-directory html ibid
 }
 
-build_dart() {
-  cp -R "$root"/sdks/dart/{README.md,dartdoc_options.yaml,pubspec.yaml,lib} .
+dartdoc() {
   dart --suppress-analytics pub get --offline
   dart --suppress-analytics doc --output html
   # The pages would load Google's fonts, of which one turns these three words into icons.
   edit_files '/<link .*fonts\.g/d; s|>menu</span>|>\&#9776;</span>|; s/^ +(dark|light)_mode$/\&#9680;/' -name '*.html'
+}
+
+build_dart() {
+  cp -R "$root"/sdks/dart/{README.md,dartdoc_options.yaml,pubspec.yaml,lib} .
+  dartdoc
+}
+
+# Debian's Flutter lacks the command `flutter`, so overrides tell `dart pub` where its packages are.
+build_flutter() {
+  local package
+  cp -R "$root"/sdks/flutter/{README.md,pubspec.yaml,lib} "$root/sdks/dart/dartdoc_options.yaml" .
+  {
+    echo "dependency_overrides:"
+    echo "  ibid: {path: '$root/sdks/dart'}"
+    echo "  ibid_bundle: {path: '$root/sdks/dart/bundle'}"
+    for package in "$(flutter_folder)"/usr/share/dart/packages/*; do echo "  ${package##*/}: {path: '$package'}"; done
+  } > pubspec_overrides.yaml
+  # For a Flutter package, `dart doc` looks for Dart's SDK at this place in Flutter's folder.
+  mkdir -p flutter/bin/cache
+  ln -s "$(flutter_folder)/usr/lib/dart" flutter/bin/cache/dart-sdk
+  FLUTTER_ROOT=$PWD/flutter dartdoc
 }
 
 build_swift() {

@@ -40,7 +40,8 @@ class ApiReferencesTest {
             java              | mvn     | io/ibid/legacy/package-summary.html          | The same in DQL   | io/ibid/peer
             python            | python3 | ibid.html                                    | register_observer | _native
             dart              | dart    | ibid/Store-class.html                        | registerObserver  | RadioAdapter
-            swift             | swift   | data/documentation/ibidswift/dittostore.json            | registerObserver  | cborreader
+            flutter           | flutter | ibid_flutter/DittoProvider-class.html        | createElement     | LiveSnapshot
+            swift             | swift   | data/documentation/ibidswift/dittostore.json | registerObserver  | cborreader
             csharp            | docfx   | IbidSDK.Store.DittoStore.html                | RegisterObserver  | IbidSDK.Internal
             go                | go      | index.html                                   | RegisterObserver  | driver
             rust              | cargo   | ibid/store/struct.Store.html                 | register_observer | ibid/ffi/
