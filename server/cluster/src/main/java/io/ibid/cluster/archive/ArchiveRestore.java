@@ -188,7 +188,12 @@ public final class ArchiveRestore {
         DatabaseKey main = plan.branches().mainKey();
         ReplayPath path = Objects.requireNonNull(pathOf(plan, main));
         requireWhole(); // before the download, which may take long
-        SegmentReplay replay = build.into(staging.folderOf(main.id()), path, SegmentReplay.OnDamage.FAIL);
+        SegmentReplay replay;
+        try {
+            replay = build.into(staging.folderOf(main.id()), path, SegmentReplay.OnDamage.FAIL);
+        } catch (IbidException e) {
+            throw ExpiryInFlight.explain(e, plan.branches(), path);
+        }
         boolean isAlone = cluster != null && request.database() != null;
         Map<String, Integer> listed = finish(plan, main, replay, staging, isAlone ? null : cluster);
         for (var further : listed.entrySet()) {

@@ -70,6 +70,22 @@ final class ExpiryInFlight {
                         .noneMatch(generation -> generation.id().equals(owner.generation()));
     }
 
+    /**
+     * Returns the error for an object that the path to a state lacks. An abandoned branch that is half deleted looks like
+     * a damaged one, so the error of a state that is old enough names both causes.
+     */
+    static IbidException explain(IbidException failure, Branches branches, ReplayPath path) {
+        boolean isOld = path.last().generation().end().uptimeUs() <= cutoffUs(branches);
+        if (failure.code() != ErrorCode.STORE_CORRUPT || !isOld) {
+            return failure;
+        }
+        return new IbidException(
+                ErrorCode.IO_NOT_FOUND,
+                "that state is older than the retention, and a server has begun to delete it, or else it is damaged: "
+                        + failure.getMessage(),
+                failure);
+    }
+
     /** A running server's uptime is ahead of its descriptor's by up to the time between two rewrites. */
     private static long cutoffUs(Branches branches) {
         return branches.main().generations().stream()

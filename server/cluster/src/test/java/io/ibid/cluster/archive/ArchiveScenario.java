@@ -559,7 +559,7 @@ final class ArchiveScenario {
                 }
                 return;
             }
-            oracle.checkRefusal(refusal);
+            oracle.checkRefusal(refusal, branch);
             if (!(oracle.point() instanceof RestorePoint.Newest)) {
                 isComplete = false;
             } else if (!isPartial) {

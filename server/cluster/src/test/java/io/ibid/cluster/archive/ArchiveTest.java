@@ -37,7 +37,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
@@ -1101,5 +1103,43 @@ final class ArchiveTest {
             }
         }
         assertThat(restoredOrders(null)).hasSize(orders);
+    }
+
+    @Test
+    void a_state_whose_deletion_was_interrupted_has_expired_and_only_a_recent_one_is_damaged() throws Exception {
+        retention = Duration.ofSeconds(2);
+        Instant time;
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+            time = Instant.now();
+            server.order(MAIN, 1);
+        }
+        Map<Path, byte[]> deletedAfterTheBase = new HashMap<>();
+        for (String kind : List.of("segments", "generations")) {
+            for (Path file : files(kind)) {
+                deletedAfterTheBase.put(file, Files.readAllBytes(file));
+            }
+        }
+        try (ArchivedServer server = serve("data")) {
+            server.order(MAIN, 2);
+            Wait.until(() -> deletedAfterTheBase.keySet().stream().noneMatch(Files::exists));
+        }
+        for (var file : deletedAfterTheBase.entrySet()) {
+            Files.createDirectories(file.getKey().getParent());
+            Files.write(file.getKey(), file.getValue());
+        }
+        assertThatThrownBy(() -> restoredOrders(time))
+                .hasMessageContainingAll("older than the retention", "is missing")
+                .isInstanceOfSatisfying(
+                        IbidException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.IO_NOT_FOUND));
+        assertThat(restoredOrders(null)).containsExactly(1, 2);
+
+        for (Path base : files("bases")) {
+            Files.delete(base);
+        }
+        assertThatThrownBy(() -> restoredOrders(null))
+                .hasMessageNotContaining("retention")
+                .isInstanceOfSatisfying(
+                        IbidException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.STORE_CORRUPT));
     }
 }

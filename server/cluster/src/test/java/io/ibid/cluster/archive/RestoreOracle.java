@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Judges the restores to one point.
@@ -93,10 +94,15 @@ record RestoreOracle(ArchiveModel model, RestorePoint point, String database, In
         }
     }
 
-    /** Checks that the model sees a reason for any other refusal. No object is ever damaged, so none may be missed. */
-    void checkRefusal(IbidException refusal) {
+    /**
+     * Checks that the model sees a reason for any other refusal. No object is ever damaged, so none may be missed.
+     *
+     * @param branch the branch that the restore was asked for, or null
+     */
+    void checkRefusal(IbidException refusal, @Nullable String branch) {
         boolean namesCommits = String.valueOf(refusal.getMessage()).contains("--commit");
         boolean isJustified = model.mayHaveGapAt(time)
+                || model.runs().stream().anyMatch(run -> run.id.equals(branch) && model.mayHaveExpired(run))
                 || switch (point) {
                     case RestorePoint.Newest newest -> false;
                     case RestorePoint.Commit commit -> model.isBeyondRetention(time);
