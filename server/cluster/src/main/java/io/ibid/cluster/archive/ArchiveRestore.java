@@ -89,8 +89,8 @@ public final class ArchiveRestore {
      *
      * @param archive closed by this call
      * @throws IbidException {@code store/corrupt}, naming a damaged or missing object; {@code io/not-found} if the
-     *     archive does not cover the point, or the restore would not be whole; {@code validation/invalid} if several
-     *     branches differ at that point; and as {@link Restore#run}
+     *     archive does not cover the point, cannot give a state that is older than the retention, or the restore would
+     *     not be whole; {@code validation/invalid} if several branches differ at that point; and as {@link Restore#run}
      */
     public static Result run(ObjectStore archive, Path dataFolder, Request request, RestoreListener listener)
             throws IOException {
