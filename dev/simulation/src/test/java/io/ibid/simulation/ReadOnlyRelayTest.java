@@ -340,6 +340,29 @@ class ReadOnlyRelayTest {
     }
 
     @Test
+    void a_change_that_the_signed_version_lacks_is_offered_once_a_login_permits_it() {
+        quietly(() -> {
+            SimulatedPeer gateway = till();
+            SimulatedPeer manager = manager(server);
+            setPrice(manager, "tea", 3);
+            lab.run(2_000);
+            restart(manager, Release.CURRENT, gateway);
+            setPrice(manager, "tea", 4);
+            lab.run(2_000);
+            till(server, gateway); // brings the signed version before the gateway meets the server
+            lab.run(5_000);
+            connect(gateway, server);
+            lab.run(30_000);
+            assertThat(List.of(price(gateway, "tea"), price(server, "tea"))).containsExactly("4", "3");
+            assertThat(stuck(gateway)).containsExactly("tea");
+
+            shops.logIn(gateway, Permissions.ALL);
+            lab.run(30_000);
+            assertThat(price(server, "tea")).isEqualTo("4");
+        });
+    }
+
+    @Test
     void a_signed_version_passes_a_gateway_that_has_a_newer_unsigned_one() {
         quietly(() -> {
             SimulatedPeer gateway = till();

@@ -191,10 +191,17 @@ final class SendStream {
                 onForbiddenDeletion(record);
             }
         } else if (offer.signedForm() == null) {
-            context.tags().include(record.key().collection()); // so that a wider login sends the document after all
-            context.statistics().countUnsigned(record.key());
+            onUnsignedChangesWithheld(record.key());
             context.setAside().clearUnlessRetained(record.key());
+        } else if (!record.vv().isAtMost(offer.signedForm().vv())) {
+            onUnsignedChangesWithheld(record.key());
         }
+    }
+
+    /** Gives the collection a tag, so that a wider login sends the changes after all. */
+    private void onUnsignedChangesWithheld(DocumentKey key) {
+        context.tags().include(key.collection());
+        context.statistics().countUnsigned(key);
     }
 
     /**
