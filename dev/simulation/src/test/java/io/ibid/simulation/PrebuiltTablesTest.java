@@ -110,6 +110,25 @@ class PrebuiltTablesTest extends SessionFixture {
         assertCompletesWithTables();
     }
 
+    @Test
+    void the_steps_do_not_wait_for_the_fsyncs_of_an_app_that_keeps_writing() {
+        server = lab.peer(true);
+        device = lab.deviceWithSlowDisk();
+        device.useFiles(new Inspection());
+        lab.start(server, List.of());
+        insertCars(server, CARS_SENT);
+        lab.start(device, List.of(server), CARS);
+
+        int notes = 0;
+        while (cars() < CARS_SENT && notes < 100) {
+            String id = "note-" + notes++;
+            lab.write(device, t -> Lab.insert(t, "notes", id));
+        }
+
+        assertThat(notes).isLessThan(SPARE_COMMITS);
+        assertCompletesWithTables();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_restart_during_the_build_keeps_local_writes_and_shows_nothing_early(boolean isPowerCut) {

@@ -20,6 +20,7 @@ import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Need;
 import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.threshold.Ablation;
 import java.util.ArrayList;
@@ -67,6 +68,9 @@ public final class WritePath implements Writer {
 
         /** A new state without a commit, such as a step of an index build. The snapshot is acquired. */
         record NewState(Published state) implements Outcome {}
+
+        /** A step has prepared a later change. It reveals nothing, and so waits for no fsync. */
+        record Prepared(Decided decided) implements Outcome {}
 
         /** The write was rejected or has failed, and waits for no fsync. */
         record Rejected(Decided decided) implements Outcome {}
@@ -130,7 +134,13 @@ public final class WritePath implements Writer {
 
     @Override
     public void submit(Decision decision, Consumer<Decided> done) {
-        request(new BackgroundWrite(this, decision, false, done));
+        request(new BackgroundWrite(this, decision, Kind.ALONE, done));
+    }
+
+    @Override
+    public void prepare(Consumer<Head> step, Consumer<@Nullable Throwable> done) {
+        request(new BackgroundWrite(
+                this, Writer.withoutChange(step), Kind.PREPARATION, decided -> done.accept(decided.failure())));
     }
 
     /**
@@ -139,7 +149,7 @@ public final class WritePath implements Writer {
      */
     @Override
     public void submitShared(Decision decision, Consumer<Decided> done) {
-        request(new BackgroundWrite(this, decision, true, done));
+        request(new BackgroundWrite(this, decision, Kind.SHARED, done));
     }
 
     @Override
@@ -160,7 +170,7 @@ public final class WritePath implements Writer {
      * have acquired the state that its transaction reads. The lock holder calls this on the loop.
      */
     public void overtake(Decision decision, Consumer<Decided> done) {
-        Outcome outcome = store.keepingSpill(() -> perform(new BackgroundWrite(this, decision, false, done)));
+        Outcome outcome = store.keepingSpill(() -> perform(new BackgroundWrite(this, decision, Kind.ALONE, done)));
         if (outcome instanceof Outcome.Committed) {
             throw new AssertionError("a commit has overtaken an open transaction");
         }
@@ -276,12 +286,20 @@ public final class WritePath implements Writer {
             }
             return switch (write.decision().decide(store.head())) {
                 case Need need -> new Outcome.Rejected(new Decided.Needed(need));
-                case Change change -> write(admitted(change, write));
+                case Change change -> outcomeFor(write, write(admitted(change, write)));
             };
         } catch (Throwable e) { // any error, of a statement, an application or an invariant, goes to the write's owner
             write(Change.NOTHING); // frees the memory and the spill table of an abandoned transaction
             return failed(e);
         }
+    }
+
+    @RetriedOnFullHeap
+    private static Outcome outcomeFor(Write write, Outcome outcome) {
+        boolean isPreparation = write instanceof BackgroundWrite background && background.kind() == Kind.PREPARATION;
+        return isPreparation && outcome instanceof Outcome.NoCommit(long headCommit, boolean wroteBatch) && !wroteBatch
+                ? new Outcome.Prepared(new Decided.NothingToDo(headCommit))
+                : outcome;
     }
 
     /**
@@ -374,6 +392,7 @@ public final class WritePath implements Writer {
                 }
             }
             case Outcome.NewState(Published state) -> pipeline.changed(state, done);
+            case Outcome.Prepared(Decided decided) -> pipeline.report(done, decided);
             case Outcome.Rejected(Decided decided) -> {
                 scheduleProbe();
                 pipeline.report(done, decided);
@@ -545,9 +564,24 @@ public final class WritePath implements Writer {
         }
     }
 
+    /** How a {@link BackgroundWrite} was queued. */
+    private enum Kind {
+        /** By {@link #submit}. */
+        ALONE,
+        /** By {@link #submitShared}. */
+        SHARED,
+        /** By {@link #prepare}. */
+        PREPARATION
+    }
+
     /** A write for which no thread waits: when the lock is granted, a worker performs it. */
-    private record BackgroundWrite(WritePath path, Decision decision, boolean isShared, Consumer<Decided> onDone)
+    private record BackgroundWrite(WritePath path, Decision decision, Kind kind, Consumer<Decided> onDone)
             implements Write {
+
+        @Override
+        public boolean isShared() {
+            return kind == Kind.SHARED;
+        }
 
         @Override
         public String who() {

@@ -1,7 +1,10 @@
 package io.ibid.core.store;
 
+import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.decision.Head;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The queue for the write lock, served in order of arrival. The database implements it. Confined to the loop. */
 public interface Writer {
@@ -32,5 +35,23 @@ public interface Writer {
     /** As {@link #submit}, for a short decision that an earlier holder of the lock may run together with its own. */
     default void submitShared(Decision decision, Consumer<Decided> done) {
         submit(decision, done);
+    }
+
+    /**
+     * Queues a step that prepares a later change under the write lock, and stores only the names that it adds to the
+     * dictionaries. The step may read writes that are not durable yet, so only that later change may reveal its result.
+     *
+     * @param done called once, on the loop, with the step's failure or null. It need not wait for any fsync
+     */
+    default void prepare(Consumer<Head> step, Consumer<@Nullable Throwable> done) {
+        submit(withoutChange(step), decided -> done.accept(decided.failure()));
+    }
+
+    /** Returns a decision that runs the step and changes nothing. */
+    static Decision withoutChange(Consumer<Head> step) {
+        return head -> {
+            step.accept(head);
+            return Change.NOTHING;
+        };
     }
 }

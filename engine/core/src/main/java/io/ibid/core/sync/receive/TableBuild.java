@@ -6,7 +6,6 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
-import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.decision.UnitPrebuild;
@@ -171,19 +170,19 @@ final class TableBuild {
     }
 
     private void submitStep(List<Segment> arrived, Reception reception) {
-        context.host().writer().submit(head -> step(head, arrived, reception), decided -> {
+        context.host().writer().prepare(head -> step(head, arrived, reception), failure -> {
             isStepping = false;
-            resume(decided.failure(), () -> onStep(arrived));
+            resume(failure, () -> onStep(arrived));
         });
         isStepping = true;
     }
 
     /** Runs under the write lock. */
-    private Change step(Head head, List<Segment> arrived, Reception reception) {
+    private void step(Head head, List<Segment> arrived, Reception reception) {
         if (prebuild == null) {
             bulk = context.env().durable().startBulkWrite(Long.MAX_VALUE);
             if (bulk == null) {
-                return Change.NOTHING;
+                return;
             }
             prebuild = new UnitPrebuild(head, context.sender(), reception, scan, bulk, spareCommits + 1);
         }
@@ -192,7 +191,6 @@ final class TableBuild {
         if (lastStep != null) {
             context.host().writer().reserveSpace(lastStep.entries().bytes());
         }
-        return Change.NOTHING;
     }
 
     private void onStep(List<Segment> arrived) {
