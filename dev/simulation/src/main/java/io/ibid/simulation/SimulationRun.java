@@ -393,9 +393,21 @@ public final class SimulationRun implements Simulation {
 
     private void runWhileActive() {
         long deadlineUs = time.nowUs() + plan.overtimeMs() * 1_000;
-        while (time.nowUs() < deadlineUs && (isAnythingStaged() || time.nowUs() - lastCommitUs < QUIET_US)) {
+        while (time.nowUs() < deadlineUs && (isAnythingStaged() || time.nowUs() - lastProgressUs() < QUIET_US)) {
             time.runUntil(time.nowUs() + QUIET_US);
         }
+    }
+
+    /** A unit makes one commit whatever its size, so until then only the steps of its build show progress. */
+    private long lastProgressUs() {
+        long lastUs = lastCommitUs;
+        for (SimulatedPeer peer : peers) {
+            SimulatedPeer.Process process = peer.process();
+            if (process != null) {
+                lastUs = Math.max(lastUs, process.lastBuildStepUs());
+            }
+        }
+        return lastUs;
     }
 
     private boolean isAnythingStaged() {

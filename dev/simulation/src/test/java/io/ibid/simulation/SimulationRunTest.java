@@ -94,6 +94,13 @@ class SimulationRunTest {
         run(1_242, 1_242, RunOptions.STORMY.tiny());
     }
 
+    /** In this storm a slow device builds the tables of a unit for more than 5 s, one document per step. */
+    @Test
+    @Tag("slow")
+    void a_device_that_is_building_tables_is_not_quiet() {
+        run(65_904_317, 65_904_317, RunOptions.STORMY.tiny());
+    }
+
     /** {@link RuleTest} runs the first forty. */
     @Test
     @Tag("long")

@@ -389,6 +389,7 @@ public final class SimulatedPeer {
         private boolean up = true;
         private @Nullable Grant appliedGrant;
         private @Nullable IbidException loginFailure;
+        private long lastBuildStepUs;
         private final MemoryStorage scratch = new MemoryStorage();
         private final Database database;
 
@@ -496,7 +497,8 @@ public final class SimulatedPeer {
             } else {
                 applyLogin();
             }
-            List<Interceptor> interceptors = new ArrayList<>(List.of(release.mask(), interceptor.get()));
+            Interceptor steps = new BuildStepWatch(() -> lastBuildStepUs = time.nowUs());
+            List<Interceptor> interceptors = new ArrayList<>(List.of(steps, release.mask(), interceptor.get()));
             if (Ablation.current() != Ablation.NONE) {
                 interceptors.add(new InjectedFaults(this, database.writer()));
             }
@@ -677,6 +679,11 @@ public final class SimulatedPeer {
         public int stagedBytes() {
             return sizeOf(scratch::snapshot, new byte[0], null)
                     + sizeOf(disk::snapshot, Keys.savedSegments(), Keys.savedBlock(Long.MAX_VALUE, 0));
+        }
+
+        /** Returns when a step last built the tables of a unit, or 0 if none has. */
+        public long lastBuildStepUs() {
+            return lastBuildStepUs;
         }
 
         private static int sizeOf(Supplier<Snapshot> storage, byte[] from, byte @Nullable [] to) {
