@@ -15,6 +15,7 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.oracle.MeshOracle;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -218,6 +219,30 @@ class SilentRollbackTest {
         rollBack();
         connect();
         assertThat(shop.done("3")).isEqualTo("1");
+    }
+
+    @Test
+    void a_server_that_drops_its_token_in_two_interrupted_sessions_shows_no_rollback() {
+        evict("2");
+        lab.run(30_000); // until an empty unit has advanced the token, which the server does not store at once
+        long acknowledged = MeshOracle.acknowledged(Lab.process(till), server);
+        assertThat(acknowledged).isEqualTo(Lab.head(till));
+        disconnect();
+        lab.write(server, t -> Lab.evict(t, "orders", "1"));
+
+        lab.sent.clear();
+        isStalled = true;
+        for (int session = 0; session < 2; session++) {
+            connect();
+            disconnect();
+        }
+
+        assertThat(lab.sent.stream()
+                        .filter(frame -> frame.from().equals(server.address()))
+                        .flatMap(frame -> frame.messages().stream())
+                        .filter(Message.Resume.class::isInstance)
+                        .map(resume -> ((Message.Resume) resume).droppedCommit()))
+                .containsExactly(acknowledged, acknowledged);
     }
 
     @Test

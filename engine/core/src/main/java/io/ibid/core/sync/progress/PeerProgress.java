@@ -338,10 +338,10 @@ public final class PeerProgress {
         return registry.tokens().of(remote.storeId());
     }
 
-    /** @param token must not be ahead of the durable data; null if the sender has rejected the token */
+    /** @param token must not be ahead of the durable data; null if the token is rejected or dropped */
     public void setToken(RemotePeer remote, @Nullable ResumeToken token) {
         if (token == null) {
-            registry.tokens().remove(remote.storeId());
+            registry.tokens().invalidate(remote.storeId());
         } else {
             registry.tokens().put(remote.storeId(), token);
         }

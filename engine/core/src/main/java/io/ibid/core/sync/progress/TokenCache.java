@@ -3,6 +3,7 @@ package io.ibid.core.sync.progress;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.threshold.SyncThreshold;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -18,35 +19,52 @@ import org.jspecify.annotations.Nullable;
  * only.
  */
 public final class TokenCache {
-    private final Map<StoreId, ResumeToken> byStore = new LinkedHashMap<>();
+    private final Map<StoreId, Entry> byStore = new LinkedHashMap<>();
 
     /** For each query, the number of tokens in which it is complete. */
     private final NavigableMap<QueryKey, Integer> completions = new TreeMap<>();
     /** The queries that were complete in a token that is gone. The application still relies on their order. */
     private final SortedSet<QueryKey> onceComplete = new TreeSet<>();
 
+    /** @param complete the queries that count as completed by this sender; none once its token is invalid */
+    private record Entry(ResumeToken token, SortedSet<QueryKey> complete) {}
+
     /** Returns null if there is no token, or only on disk. */
     public @Nullable ResumeToken of(StoreId store) {
-        return byStore.get(store);
+        Entry entry = byStore.get(store);
+        return entry == null ? null : entry.token;
     }
 
     public void put(StoreId store, ResumeToken token) {
-        ResumeToken before = byStore.remove(store);
+        Entry before = byStore.remove(store);
         if (SyncThreshold.CACHED_TOKENS.isReachedBy(byStore.size())) {
             remove(byStore.keySet().iterator().next());
         }
-        byStore.put(store, token);
-        if (before == null || !before.complete().equals(token.complete())) {
+        Entry entry = new Entry(token, token.complete());
+        byStore.put(store, entry);
+        if (before == null || !before.complete.equals(entry.complete)) {
             count(before, -1);
-            count(token, 1);
+            count(entry, 1);
         }
     }
 
-    private void count(@Nullable ResumeToken token, int change) {
-        if (token == null) {
+    /**
+     * Makes the token's queries incomplete, but keeps the token until a unit replaces it. The next session would
+     * otherwise name the older one on disk, which the sender takes for a sign of a rollback.
+     */
+    public void invalidate(StoreId store) {
+        Entry entry = byStore.get(store);
+        if (entry != null) {
+            byStore.put(store, new Entry(entry.token, Collections.emptySortedSet()));
+            count(entry, -1);
+        }
+    }
+
+    private void count(@Nullable Entry entry, int change) {
+        if (entry == null) {
             return;
         }
-        for (QueryKey query : token.complete()) {
+        for (QueryKey query : entry.complete) {
             Integer tokens = completions.merge(query, change, (sum, added) -> sum + added == 0 ? null : sum + added);
             if (tokens == null) {
                 onceComplete.add(query);

@@ -175,8 +175,8 @@ final class TokenTracker {
     // ---- events that restrict the token
 
     /**
-     * Makes the queries on these collections start from nothing; an empty list means all. The stored token stays until
-     * a unit replaces it.
+     * Makes the queries on these collections start from nothing; an empty list means all. The next session starts from
+     * the former token again, unless a unit has replaced it.
      */
     void invalidate(List<String> collections) {
         if (collections.isEmpty()) {
