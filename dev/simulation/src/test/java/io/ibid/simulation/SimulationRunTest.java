@@ -98,7 +98,7 @@ class SimulationRunTest {
     @Test
     @Tag("slow")
     void a_device_that_is_building_tables_is_not_quiet() {
-        run(65_904_317, 65_904_317, RunOptions.STORMY.tiny());
+        run(805_891_343, 805_891_343, RunOptions.STORMY.tiny());
     }
 
     /** {@link RuleTest} runs the first forty. */

@@ -3,7 +3,6 @@ package io.ibid.core.sync.receive;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.image.SavedSegment;
-import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,13 +136,8 @@ final class Blocks {
         if (isSaved()) {
             storage.removeSaved(SavedSegment.removals(id, size()));
         }
-        for (long next = 0; next < spilledCount; ) {
-            Batch batch = new Batch();
-            long end = next + SyncThreshold.STAGING_REMOVALS.cap(spilledCount - next);
-            while (next < end) {
-                batch.removeOnce(scratchKey(next++));
-            }
-            storage.remove(batch);
+        for (long index = 0; index < spilledCount; index++) {
+            storage.remove(scratchKey(index));
         }
     }
 }

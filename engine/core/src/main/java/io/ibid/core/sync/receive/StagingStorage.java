@@ -17,12 +17,13 @@ import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
-import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +46,9 @@ final class StagingStorage {
     private final StagingQuota quota;
 
     private final StagedBlock.Encoder encoder = new StagedBlock.Encoder();
-    private final Queue<Write> writes = new ArrayDeque<>();
+
+    /** The writes that no worker has taken yet. */
+    private final Deque<Write> writes = new ArrayDeque<>();
 
     /** The write that a worker has, or that waits for its retry; null for none. */
     private @Nullable Write running;
@@ -58,7 +61,7 @@ final class StagingStorage {
     /** Removals from the store that a timer is about to submit together. */
     private List<SidePut> removals = new ArrayList<>();
 
-    private record Write(Batch batch, Consumer<@Nullable Throwable> done) {}
+    private record Write(Batch batch, boolean isRemoval, Consumer<@Nullable Throwable> done) {}
 
     StagingStorage(Env env, SyncConfig config, Writer writer) {
         this.durable = env.durable();
@@ -93,20 +96,35 @@ final class StagingStorage {
      * failure.
      */
     void write(Batch batch, Consumer<@Nullable Throwable> done) {
-        writes.add(new Write(batch, done));
+        writes.add(new Write(batch, false, done));
         startNextWrite();
+    }
+
+    /** Removes an entry after all earlier writes. Successive removals share a batch, whatever their segments. */
+    void remove(byte[] key) {
+        Write last = writes.peekLast();
+        if (last != null
+                && last.isRemoval
+                && !SyncThreshold.STAGING_REMOVALS.isReachedBy(last.batch.operations().size())) {
+            last.batch.removeOnce(key);
+        } else {
+            Batch batch = new Batch();
+            batch.removeOnce(key);
+            writeRemovals(batch);
+        }
     }
 
     /**
      * Writes a batch of removals, and retries for as long as the disk is full. After any other failure, the entries
      * stay until the next start clears the scratch storage.
      */
-    void remove(Batch batch) {
-        write(batch, failure -> {
+    private void writeRemovals(Batch batch) {
+        writes.add(new Write(batch, true, failure -> {
             if (failure != null && StorageRetry.isDue(failure, 0)) {
-                remove(batch);
+                writeRemovals(batch);
             }
-        });
+        }));
+        startNextWrite();
     }
 
     private void startNextWrite() {
