@@ -94,6 +94,13 @@ class SimulationRunTest {
         run(1_242, 1_242, RunOptions.STORMY.tiny());
     }
 
+    /** In this storm a backup holds the retained copy of a write that no reader has seen. */
+    @Test
+    @Tag("slow")
+    void a_restored_device_may_lack_what_it_has_hidden_unseen() {
+        run(889_989_834, 889_989_834, RunOptions.STORMY.tiny());
+    }
+
     /** In this storm a slow device builds the tables of a unit for more than 5 s, one document per step. */
     @Test
     @Tag("slow")

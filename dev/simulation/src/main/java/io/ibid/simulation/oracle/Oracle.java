@@ -628,6 +628,7 @@ public final class Oracle {
                 loseUnlessKept(shown(peer), eviction.key(), eviction.had(), vv(state, eviction.key()));
             }
         }
+        loseUnshownCopies(peer, state);
         // Each version that the peer once had and now lacks counts as evicted.
         for (DocumentKey key : truth.keySet()) {
             loseUnlessKept(shown(peer), key, evictedWrites.everShown(peer, key), vv(state, key));
