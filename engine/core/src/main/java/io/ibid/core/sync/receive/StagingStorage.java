@@ -17,7 +17,6 @@ import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.threshold.SyncThreshold;
-import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -105,7 +104,8 @@ final class StagingStorage {
         Write last = writes.peekLast();
         if (last != null
                 && last.isRemoval
-                && !SyncThreshold.STAGING_REMOVALS.isReachedBy(last.batch.operations().size())) {
+                && !SyncThreshold.STAGING_REMOVALS.isReachedBy(
+                        last.batch.operations().size())) {
             last.batch.removeOnce(key);
         } else {
             Batch batch = new Batch();
