@@ -15,6 +15,8 @@ import io.ibid.core.database.Database;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.settings.SyncScope;
+import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
@@ -35,6 +37,8 @@ import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -613,6 +617,22 @@ class BlobDeliveryTest {
         fixture.evict(till, "p");
         fixture.connect(till, fixture.server);
         fixture.awaitDelivery(till, photo);
+    }
+
+    @Test
+    void a_photo_is_delivered_once_its_sync_scope_admits_the_server_again() {
+        Fixture fixture = new Fixture(new Lab(), Release.CURRENT);
+        SimulatedPeer till = fixture.device(Shops.of("north"));
+        Blob photo = fixture.photos.share(till, "north/1", bytes(20_000));
+        SyncScopes local = new SyncScopes(new TreeMap<>(Map.of(PHOTOS, SyncScope.LOCAL_PEER_ONLY)));
+        Lab.process(till).database().sync().restrictTo(local);
+        fixture.connect(till, fixture.server);
+        fixture.lab.run(30_000);
+        assertThat(stores(fixture.server, photo)).isFalse();
+
+        Lab.process(till).database().sync().restrictTo(new SyncScopes(new TreeMap<>()));
+        fixture.lab.run(30_000);
+        assertThat(stores(fixture.server, photo)).isTrue();
     }
 
     @Test
