@@ -628,7 +628,6 @@ public final class Oracle {
                 loseUnlessKept(shown(peer), eviction.key(), eviction.had(), vv(state, eviction.key()));
             }
         }
-        loseUnshownCopies(peer, state);
         // Each version that the peer once had and now lacks counts as evicted.
         for (DocumentKey key : truth.keySet()) {
             loseUnlessKept(shown(peer), key, evictedWrites.everShown(peer, key), vv(state, key));
@@ -638,6 +637,7 @@ public final class Oracle {
             }
             recallDependenciesOfCopies(peer, state, key);
         }
+        loseUnshownCopies(peer, state);
         inheritGaps(shown(peer), everLost);
         // The backup may hold units that were durable but never published, so their gaps are not recorded yet.
         state.tokens().keySet().forEach(sender -> inheritGaps(peer, state, sender));
