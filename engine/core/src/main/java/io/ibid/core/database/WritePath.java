@@ -134,7 +134,7 @@ public final class WritePath implements Writer {
 
     @Override
     public void submit(Decision decision, Consumer<Decided> done) {
-        request(new BackgroundWrite(this, decision, Kind.ALONE, done));
+        request(new BackgroundWrite(this, decision, Kind.UNSHARED, done));
     }
 
     @Override
@@ -170,7 +170,7 @@ public final class WritePath implements Writer {
      * have acquired the state that its transaction reads. The lock holder calls this on the loop.
      */
     public void overtake(Decision decision, Consumer<Decided> done) {
-        Outcome outcome = store.keepingSpill(() -> perform(new BackgroundWrite(this, decision, Kind.ALONE, done)));
+        Outcome outcome = store.keepingSpill(() -> perform(new BackgroundWrite(this, decision, Kind.UNSHARED, done)));
         if (outcome instanceof Outcome.Committed) {
             throw new AssertionError("a commit has overtaken an open transaction");
         }
@@ -297,8 +297,8 @@ public final class WritePath implements Writer {
     @RetriedOnFullHeap
     private static Outcome outcomeFor(Write write, Outcome outcome) {
         boolean isPreparation = write instanceof BackgroundWrite background && background.kind() == Kind.PREPARATION;
-        return isPreparation && outcome instanceof Outcome.NoCommit(long headCommit, boolean wroteBatch) && !wroteBatch
-                ? new Outcome.Prepared(new Decided.NothingToDo(headCommit))
+        return isPreparation && outcome instanceof Outcome.NoCommit unchanged
+                ? new Outcome.Prepared(new Decided.NothingToDo(unchanged.headCommit()))
                 : outcome;
     }
 
@@ -567,7 +567,7 @@ public final class WritePath implements Writer {
     /** How a {@link BackgroundWrite} was queued. */
     private enum Kind {
         /** By {@link #submit}. */
-        ALONE,
+        UNSHARED,
         /** By {@link #submitShared}. */
         SHARED,
         /** By {@link #prepare}. */
