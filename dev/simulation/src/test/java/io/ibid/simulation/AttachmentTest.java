@@ -277,7 +277,7 @@ class AttachmentTest {
     }
 
     @Test
-    void a_blob_that_only_local_documents_refer_to_stays_local_too() {
+    void a_blob_stays_local_as_long_as_its_documents_do() {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
         TreeMap<String, SyncScope> scopes = new TreeMap<>();
@@ -289,6 +289,10 @@ class AttachmentTest {
         scenario.lab.run(20_000);
         assertThat(fetch.completed).isNull();
         assertThat(scenario.flowedBytes()).isZero();
+
+        Lab.process(has).database().sync().restrictTo(new SyncScopes(new TreeMap<>()));
+        scenario.lab.run(20_000);
+        assertThat(fetch.completed).isNotNull();
     }
 
     @Test

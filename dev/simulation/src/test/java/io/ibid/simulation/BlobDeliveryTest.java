@@ -619,20 +619,45 @@ class BlobDeliveryTest {
         fixture.awaitDelivery(till, photo);
     }
 
-    @Test
-    void a_photo_is_delivered_once_its_sync_scope_admits_the_server_again() {
-        Fixture fixture = new Fixture(new Lab(), Release.CURRENT);
-        SimulatedPeer till = fixture.device(Shops.of("north"));
-        Blob photo = fixture.photos.share(till, "north/1", bytes(20_000));
-        SyncScopes local = new SyncScopes(new TreeMap<>(Map.of(PHOTOS, SyncScope.LOCAL_PEER_ONLY)));
-        Lab.process(till).database().sync().restrictTo(local);
+    /** A server that has the blob already does not fetch it, so only an offer can bring the receipt. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_photo_is_delivered_once_its_sync_scope_admits_the_server_again(boolean isOnServer) {
+        Fixture fixture = new Fixture();
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        if (isOnServer) {
+            fixture.photos.share(fixture.server, "other", bytes(20_000));
+        }
+        Blob photo = fixture.photos.share(till, "p", bytes(20_000));
+        setScope(till, SyncScope.LOCAL_PEER_ONLY);
         fixture.connect(till, fixture.server);
         fixture.lab.run(30_000);
-        assertThat(stores(fixture.server, photo)).isFalse();
+        assertThat(stores(fixture.server, photo)).isEqualTo(isOnServer);
 
-        Lab.process(till).database().sync().restrictTo(new SyncScopes(new TreeMap<>()));
+        setScope(till, SyncScope.ALL_PEERS);
+        fixture.awaitDelivery(till, photo);
+        fixture.runUntil(() -> fixture.synced(till) == Lab.head(till), 5_000);
+    }
+
+    @Test
+    void an_evicted_photo_is_delivered_once_its_sync_scope_admits_a_neighbour() {
+        Fixture fixture = new Fixture();
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        SimulatedPeer neighbour = fixture.device(Permissions.ALL);
+        fixture.lab.subscribe(neighbour, ALL_PHOTOS);
+        setScope(till, SyncScope.SMALL_PEERS_ONLY);
+        Blob photo = leaveBehind(fixture, till, neighbour, "p");
+        setScope(till, SyncScope.LOCAL_PEER_ONLY);
+        fixture.connect(till, neighbour);
         fixture.lab.run(30_000);
-        assertThat(stores(fixture.server, photo)).isTrue();
+        assertThat(stores(neighbour, photo)).isFalse();
+
+        setScope(till, SyncScope.SMALL_PEERS_ONLY);
+        fixture.runUntil(() -> stores(neighbour, photo), 30_000);
+    }
+
+    private static void setScope(SimulatedPeer peer, SyncScope scope) {
+        database(peer).sync().restrictTo(new SyncScopes(new TreeMap<>(Map.of(PHOTOS, scope))));
     }
 
     @Test

@@ -42,7 +42,7 @@ public interface SideChannel {
         /** The link has sent everything that was queued on it, on any channel. */
         default void drained() {}
 
-        /** The rights of this peer or of the remote peer have changed within the session. */
+        /** The rights of either peer, or the sync scopes of this one, have changed within the session. */
         default void onRightsChanged() {}
 
         /** The session has ended. No call follows. */

@@ -276,9 +276,6 @@ final class OutgoingOffers {
     private void scan(Published now, UndeliveredBlobTable entries) {
         if (entries.collections().stream().noneMatch(destinations::isExpected)) {
             position = null;
-            if (!entries.collections().isEmpty()) {
-                pause(); // a sync scope may admit them later
-            }
             return;
         }
         scanned = position == null ? 0 : scanned;

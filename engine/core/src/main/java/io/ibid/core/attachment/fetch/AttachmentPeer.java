@@ -148,6 +148,8 @@ public final class AttachmentPeer implements SideChannel.Handler {
         fetches.delivery().onRightsChanged(this);
         if (fetches.delivery().isServer(link)) {
             retry.schedule(RETRY_DELAY_MS);
+        } else {
+            fetches.delivery().offerAgain();
         }
     }
 

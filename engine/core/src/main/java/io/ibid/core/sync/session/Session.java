@@ -311,7 +311,10 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** Called when the local sync scopes have changed. */
     public void onFilterChanged() {
-        eventIfOpen(() -> sender().onFilterChanged());
+        eventIfOpen(() -> {
+            sender().onFilterChanged();
+            sideChannels.onRightsChanged();
+        });
     }
 
     /** Called when the local subscriptions have changed. */
