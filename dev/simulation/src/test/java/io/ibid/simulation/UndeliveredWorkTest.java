@@ -754,11 +754,30 @@ class UndeliveredWorkTest {
         sync();
         lab.run(60_000);
         till.die(false);
-        lab.start(till, List.of(), ALL_PHOTOS);
+        till.open();
 
         logInOffline("ben", Shops.of("b"));
 
         assertThat(Lab.knows(till, "drafts", "1")).isTrue();
+    }
+
+    /** Sync sends such a collection, so the next user would otherwise deliver the former user's work. */
+    @Test
+    void a_collection_is_no_longer_local_once_sync_starts_without_its_scope() {
+        annIsOffline(Permissions.ALL);
+        database().sync().restrictTo(new SyncScopes(new TreeMap<>(Map.of("drafts", SyncScope.LOCAL_PEER_ONLY))));
+        sync();
+        lab.run(60_000);
+        till.die(false);
+        lab.start(till, List.of(), ALL_PHOTOS);
+        lab.write(till, t -> Lab.insert(t, "drafts", "1"));
+
+        logInOffline("ben", Permissions.ALL);
+        assertThat(Lab.knows(till, "drafts", "1")).isFalse();
+
+        database().sync().connect(server.address());
+        logIn("ann", Permissions.ALL);
+        assertThat(Lab.knows(server, "drafts", "1")).isTrue();
     }
 
     @ParameterizedTest

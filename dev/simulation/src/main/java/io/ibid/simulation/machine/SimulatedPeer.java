@@ -246,11 +246,17 @@ public final class SimulatedPeer {
         return start(neighbours, queries, new SyncScopes(new TreeMap<>()));
     }
 
+    /** Opens the database, and does not start sync. */
+    public Process open() {
+        Process opened = new Process();
+        process = opened;
+        network.open(address, opened);
+        return opened;
+    }
+
     /** Opens the database with these sync scopes, subscribes and dials the neighbours. */
     public Process start(List<String> neighbours, List<String> queries, SyncScopes scopes) {
-        Process started = new Process();
-        process = started;
-        network.open(address, started);
+        Process started = open();
         started.restrictTo(scopes);
         queries.forEach(query -> started.subscribe(SubscriptionQuery.ofCanonical(query, Value.Struct.EMPTY)));
         started.database.sync().deliveries().expectRemotePeer();

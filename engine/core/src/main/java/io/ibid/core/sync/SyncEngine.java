@@ -169,6 +169,7 @@ public final class SyncEngine {
     /** Starts dialing and accepting connections. */
     public void start() {
         startedAtMs = host.env().clock().monotonicMs();
+        host.deliveries().onSyncStarted();
         sessions.start();
     }
 

@@ -52,7 +52,7 @@ public interface DeliveryStatus {
     }
 
     /**
-     * Whether a collection stays on this device. Until the application sets sync scopes, those of the last run apply.
+     * Whether a collection stays on this device. The sync scopes of the last run apply until the application sets others or starts sync.
      */
     default boolean isLocal(String collection) {
         return false;

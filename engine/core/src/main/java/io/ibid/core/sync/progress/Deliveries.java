@@ -208,6 +208,14 @@ public final class Deliveries implements DeliveryStatus {
         }
     }
 
+    /** Ends the scopes of the last run, because sync sends every collection that the present scopes admit. */
+    public void onSyncStarted() {
+        areScopesSet = true;
+        if (savedScopes != null) {
+            saveScopes();
+        }
+    }
+
     /** Sets the listener that runs when new scopes keep a further collection on this device. */
     public void whenCollectionBecomesLocal(Runnable listener) {
         localListener = listener;
