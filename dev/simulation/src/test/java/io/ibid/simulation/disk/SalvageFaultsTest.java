@@ -327,6 +327,26 @@ class SalvageFaultsTest {
         }
     }
 
+    /** The file is overwritten in place, so a torn update would destroy the users in it too. */
+    @Test
+    void the_spare_users_survive_a_power_cut_after_a_new_name() throws IOException {
+        SimulatedFolder folder = original.afterKill();
+        Batch login = new Batch();
+        LoginTable.presentNumber(1).writeTo(login, 1);
+        Batch name = new Batch();
+        name.put(new byte[] {Keys.META, Keys.ACTORS, 127}, new byte[1_000]);
+        try (Storage storage = open(folder)) {
+            for (Batch batch : List.of(login, name)) {
+                storage.write(batch);
+                storage.sync();
+            }
+            for (int cut = 0; cut < 50; cut++) {
+                assertThat(SpareNames.read(folder.afterPowerCut(random), cipher))
+                        .anyMatch(entry -> entry.key()[0] == Keys.LOCAL_STATE);
+            }
+        }
+    }
+
     @Test
     void the_users_are_uncertain_only_if_the_spare_names_are_lost_too() throws IOException {
         for (boolean losesNames : List.of(false, true)) {

@@ -23,8 +23,9 @@ import java.util.List;
 /**
  * The file {@code names}: a spare copy of the few entries without which a device's intact documents are useless. These
  * are the names of the collections and of the newest actors, the definitions of the indexes, and the users. The store's
- * own entries always count where they exist, so only a change of the users is fsynced: without its author, retained
- * work can never be sent. Stateless.
+ * own entries always count where they exist, so only a copy with users is fsynced: without its author, retained work
+ * can never be sent. The file is overwritten in place, so a torn update of a name would destroy the users too.
+ * Stateless.
  *
  * <p>Layout: a salt, 4 bytes of length, and one sealed block of keys and values, each as a blob.
  */
@@ -76,29 +77,27 @@ public final class SpareNames {
         sealer.seal(0, plain, plain.length, bytes, HEADER_BYTES);
         try (OpenFile file = folder.openSpare(FILE)) {
             file.write(0, bytes, bytes.length);
-            if (!usersIn(plain).equals(usersIn(earlier))) {
+            if (hasUsers(plain)) {
                 file.force();
-                folder.force();
+                if (!hasUsers(earlier)) {
+                    folder.force();
+                }
             }
         }
     }
 
-    private static List<ByteBuffer> usersIn(byte[] block) {
-        List<ByteBuffer> users = new ArrayList<>();
-        for (ByteReader in = new ByteReader(block); in.remaining() > 0; ) {
-            byte[] key = in.blob();
-            byte[] value = in.blob();
-            if (key[0] == Keys.LOCAL_STATE) {
-                users.add(ByteBuffer.wrap(value));
-            }
-        }
-        return users;
+    private static boolean hasUsers(byte[] block) {
+        return entriesOf(block).stream().anyMatch(entry -> entry.key()[0] == Keys.LOCAL_STATE);
     }
 
     /** Returns the entries of the file, or none if it is absent or damaged. */
     public static List<Batch.Put> read(Folder folder, StoreCipher cipher) throws IOException {
+        return entriesOf(readBlock(folder, cipher));
+    }
+
+    private static List<Batch.Put> entriesOf(byte[] block) {
         List<Batch.Put> entries = new ArrayList<>();
-        for (ByteReader in = new ByteReader(readBlock(folder, cipher)); in.remaining() > 0; ) {
+        for (ByteReader in = new ByteReader(block); in.remaining() > 0; ) {
             entries.add(new Batch.Put(in.blob(), in.blob()));
         }
         return entries;
