@@ -10,6 +10,7 @@ import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteSettings;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.Message;
@@ -589,6 +590,9 @@ public final class SimulationRun implements Simulation {
         if (files != null) {
             Destruction destruction = files.takeDestruction();
             oracle.damaged(peer.number(), state, destruction::covers, isRestored);
+            if (destruction.coversUsers() && LoginTable.usersLostAt(state.image()) != null) {
+                guarantees.usersLost(peer.number());
+            }
             if (shop != null) {
                 shop.oracle.damaged(peer.number(), destruction);
             }

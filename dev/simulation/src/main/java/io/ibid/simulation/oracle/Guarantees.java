@@ -52,6 +52,7 @@ public final class Guarantees {
     /** By peer: its users so far. The last one is the current user. */
     private final Map<Integer, List<User>> users = new TreeMap<>();
 
+    private final TreeSet<Integer> peersWithLostUsers = new TreeSet<>();
     private boolean hasLostVersion;
     private final TreeSet<DocumentKey> untraced = new TreeSet<>();
     private final TreeSet<DocumentKey> deleted = new TreeSet<>();
@@ -208,8 +209,14 @@ public final class Guarantees {
      */
     boolean mayHide(int peer, DocumentKey key) {
         return hasEverLacked(peer, rights -> rights.mayRead(key))
+                || peersWithLostUsers.contains(peer)
                 || (users.containsKey(peer)
                         && users.get(peer).stream().map(User::name).distinct().count() > 1);
+    }
+
+    /** Records that damage has destroyed both copies of the peer's users, so that its next login is a change of user. */
+    public void usersLost(int peer) {
+        peersWithLostUsers.add(peer);
     }
 
     /** Records that some peer has lost a version, by an eviction, a restore or damage. */
