@@ -94,6 +94,13 @@ class SimulationRunTest {
         run(1_242, 1_242, RunOptions.STORMY.tiny());
     }
 
+    /** In this storm an indexed backfill begins while a full page of HELD candidates waits for its request. */
+    @Test
+    @Tag("slow")
+    void a_request_for_a_filter_adds_no_candidate_to_a_full_page() {
+        run(538_655_645, 538_655_645, RunOptions.STORMY.tiny());
+    }
+
     /** In this storm a backup holds the retained copy of a write that no reader has seen. */
     @Test
     @Tag("slow")

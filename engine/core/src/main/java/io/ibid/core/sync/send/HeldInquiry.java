@@ -78,6 +78,10 @@ final class HeldInquiry {
             throw new AssertionError("a HELD request would precede the response to a CUT: " + context.session());
         }
         Request request = new Request(lane, lane.candidates().takeFirstCollection());
+        if (SyncThreshold.HELD_CANDIDATES.isExceededBy(request.documents.size())) {
+            throw new AssertionError(
+                    "a HELD request would name " + request.documents.size() + " candidates: " + context.session());
+        }
         pending = request;
         lane.candidates().unanswered = request.documents.size();
         context.session().send(new Message.Held(request.collection, new HeldStep.Ask(request.documents.size())));
@@ -198,11 +202,14 @@ final class HeldInquiry {
 
         /**
          * Makes the lane ask the remote peer about the collection at once, unless the filter is known. A request needs
-         * a candidate, so this adds a placeholder. The response need not be a filter.
+         * a candidate, so this adds a placeholder if the collection has none. Beside a full page, a placeholder would exceed
+         * the limit of a request. The response need not be a filter.
          */
         void requestFilter(String collection) {
-            if (!filters.containsKey(collection) && !requested.contains(collection)) {
-                requested.add(collection);
+            if (filters.containsKey(collection) || !requested.add(collection)) {
+                return;
+            }
+            if (!byCollection.containsKey(collection)) {
                 keep(new DocumentKey(collection, DocumentId.of(Value.of(""))));
             }
         }
