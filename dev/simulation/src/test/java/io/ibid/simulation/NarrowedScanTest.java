@@ -1,6 +1,7 @@
 package io.ibid.simulation;
 
 import static io.ibid.core.threshold.SyncThreshold.CHANGE_SCAN_ENTRIES;
+import static io.ibid.core.threshold.SyncThreshold.HELD_CANDIDATES;
 import static io.ibid.core.threshold.SyncThreshold.INDEXED_BACKFILL_DOCUMENTS;
 import static io.ibid.core.threshold.SyncThreshold.PINNED_IDS;
 import static io.ibid.core.threshold.SyncThreshold.RECONCILED_DOCUMENTS;
@@ -8,6 +9,8 @@ import static io.ibid.core.threshold.SyncThreshold.SHORTLIST_DOCUMENTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.settings.SyncScope;
+import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Tuning;
@@ -16,7 +19,9 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -50,8 +55,7 @@ class NarrowedScanTest {
         server = lab.peer(true);
         device = lab.peer(false);
         lab.start(server, List.of(), OF_SHOP);
-        IndexShape index = new IndexShape("orders", "shops", List.of(new IndexShape.Key(Path.of("shop"), false)), true);
-        Lab.process(server).database().indexing().create(index, false, failure -> {});
+        createIndexOfShops();
         for (int shop = 0; shop < SHOPS; shop++) {
             int first = shop;
             lab.write(
@@ -62,6 +66,11 @@ class NarrowedScanTest {
         lab.write(server, t -> Lab.insert(t, "notes", "note", "n", 0));
         lab.begin(server, t -> Lab.delete(t, "orders", "o3"));
         lab.run(1_000);
+    }
+
+    private void createIndexOfShops() {
+        IndexShape index = new IndexShape("orders", "shops", List.of(new IndexShape.Key(Path.of("shop"), false)), true);
+        Lab.process(server).database().indexing().create(index, false, failure -> {});
     }
 
     /** How many documents the server has read and found unselected. */
@@ -106,6 +115,43 @@ class NarrowedScanTest {
 
         assertThat(firstSync(narrowed(), condition)).isEqualTo(expected).contains("o3 nothing");
         assertThat(withheld()).isEqualTo(Value.of(0));
+    }
+
+    /**
+     * The device's slow disk delays an ACK, so the server cannot ask about its full page of HELD candidates. The backfill
+     * then restarts with a new index, and requests the device's filter.
+     */
+    @Test
+    void a_request_for_a_filter_adds_no_candidate_to_a_full_page() {
+        try (Tuning.Scope scope = narrowed().with(HELD_CANDIDATES, 10).install()) {
+            server = lab.peer(true);
+            device = lab.deviceWithSlowDisk();
+            lab.start(server, List.of());
+            lab.write(
+                    server,
+                    t -> IntStream.range(0, ORDERS).forEach(n -> Lab.insert(t, "orders", "o" + n, "shop", n % SHOPS)));
+            lab.start(device, List.of(server), "SELECT * FROM notes");
+            lab.run(30_000);
+            lab.subscribe(device, OF_SHOP);
+            lab.run(100);
+
+            reopenOrders();
+            createIndexOfShops();
+            lab.run(100);
+            reopenOrders();
+            lab.run(30_000);
+
+            assertThat(lab.errors()).isEmpty();
+            assertThat(ordersOnDevice()).hasSize(ORDERS / SHOPS);
+        }
+    }
+
+    /** Closes the sync scope of the orders and opens it again, which restarts their backfill. */
+    private void reopenOrders() {
+        SyncEngine sender = Lab.process(server).database().sync();
+        sender.restrictTo(new SyncScopes(new TreeMap<>(Map.of("orders", SyncScope.LOCAL_PEER_ONLY))));
+        sender.restrictTo(new SyncScopes(new TreeMap<>()));
+        lab.run(100);
     }
 
     @Test
