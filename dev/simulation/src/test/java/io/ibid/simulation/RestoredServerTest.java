@@ -477,6 +477,36 @@ class RestoredServerTest {
         assertThat(shop.kept().bytes()).isLessThan(1_000);
     }
 
+    /** The acknowledgement may arrive between the app's query of the undelivered work and its decision. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_delivered_change_comes_back_although_the_app_has_given_its_document_up(boolean isEvictedFirst) {
+        shop.finish("2");
+        shop.lab.write(shop.till, t -> {
+            if (isEvictedFirst) {
+                Lab.evict(t, "orders", "2");
+            }
+            t.giveUp("orders", DocumentId.of(Value.of("2")), null);
+        });
+
+        shop.restoreAndConnect();
+
+        assertThat(shop.done("2")).isEqualTo("1");
+        assertListed();
+    }
+
+    @Test
+    void an_undelivered_change_that_the_app_has_given_up_is_neither_sent_nor_listed() {
+        shop.disconnect();
+        shop.finish("1");
+        shop.lab.write(shop.till, t -> t.giveUp("orders", DocumentId.of(Value.of("1")), null));
+
+        shop.restoreAndConnect();
+
+        assertThat(shop.done("1")).isEqualTo("0");
+        assertListed();
+    }
+
     // ---- logins
 
     @Test

@@ -126,7 +126,8 @@ final class Retainer {
                         .toList();
     }
 
-    private boolean isUndelivered(Pending pending) {
+    /** Whether the stored document, as the transaction sees it, has a change that a remote peer still needs. */
+    boolean isUndelivered(Pending pending) {
         return pending.isChanged()
                 ? retention.delivery().isExpected(pending.key.collection())
                 : pending.base != null && own.isUndelivered(pending.base);

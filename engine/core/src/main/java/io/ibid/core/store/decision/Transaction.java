@@ -458,8 +458,17 @@ public final class Transaction implements Target {
             return hadContents;
         }
         sidePuts.add(Suspension.removal(image, user, key));
-        evictWithoutTrace(pending, null, null);
+        evictWithoutTrace(pending, null, keepIfDelivered(pending));
         return true;
+    }
+
+    /** A stored version that is wholly delivered is no work to give up, so it is kept for a restored server. */
+    private Change.@Nullable Keep keepIfDelivered(Pending pending) {
+        Change.Evict evicted = pending.evicted();
+        if (evicted != null) {
+            return evicted.keep();
+        }
+        return pending.base == null || retainer.isUndelivered(pending) ? null : keeper.ofStored(pending.base);
     }
 
     @Override
