@@ -101,6 +101,13 @@ class SimulationRunTest {
         run(538_655_645, 538_655_645, RunOptions.STORMY.tiny());
     }
 
+    /** In this storm a server stores a device's retained copy, evicts it, and crashes before it has published either. */
+    @Test
+    @Tag("slow")
+    void a_write_has_arrived_although_no_reader_of_the_server_has_seen_it() {
+        run(272_671_708, 272_671_708, RunOptions.STORMY.tiny());
+    }
+
     /** In this storm a backup holds the retained copy of a write that no reader has seen. */
     @Test
     @Tag("slow")

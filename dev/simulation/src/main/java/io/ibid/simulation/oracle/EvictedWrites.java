@@ -26,6 +26,9 @@ final class EvictedWrites {
     /** By document and peer: all events that the peer has ever shown. */
     private final Map<DocumentKey, TreeMap<Integer, VersionVector>> everShown = new TreeMap<>();
 
+    /** By document and peer: all events that the peer has shown, or has stored durably and evicted before that. */
+    private final Map<DocumentKey, TreeMap<Integer, VersionVector>> everStored = new TreeMap<>();
+
     /** The peers that were restored from a backup, and so may have lost writes for another reason. */
     private final BitSet restored = new BitSet();
 
@@ -41,6 +44,11 @@ final class EvictedWrites {
 
     void shown(int peer, DocumentKey key, VersionVector vv) {
         everShown.computeIfAbsent(key, first -> new TreeMap<>()).merge(peer, vv, VersionVector::join);
+        stored(peer, key, vv);
+    }
+
+    void stored(int peer, DocumentKey key, VersionVector vv) {
+        everStored.computeIfAbsent(key, first -> new TreeMap<>()).merge(peer, vv, VersionVector::join);
     }
 
     VersionVector everShown(int peer, DocumentKey key) {
@@ -92,7 +100,8 @@ final class EvictedWrites {
     }
 
     boolean hasArrived(int device, DocumentKey key, Dot dot) {
-        return everShown.getOrDefault(key, new TreeMap<>()).entrySet().stream()
-                .anyMatch(shown -> shown.getKey() != device && shown.getValue().covers(dot));
+        return everStored.getOrDefault(key, new TreeMap<>()).entrySet().stream()
+                .anyMatch(
+                        stored -> stored.getKey() != device && stored.getValue().covers(dot));
     }
 }

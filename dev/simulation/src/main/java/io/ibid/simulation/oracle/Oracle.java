@@ -84,7 +84,7 @@ public final class Oracle {
     private final BitSet lost = new BitSet();
 
     /** @param before the head on which the eviction was decided */
-    private record DecidedEviction(DocumentKey key, VersionVector had, Metadata.Head before) {
+    private record DecidedEviction(int peer, DocumentKey key, VersionVector had, Metadata.Head before) {
         boolean isInHistoryOf(Published state) {
             return state.commitId() > before.commit()
                     && state.chainTail(before.commit()).equals(OptionalInt.of(CommitChain.tail(before.link())));
@@ -178,7 +178,7 @@ public final class Oracle {
                     VersionVector had = head.vv(evict.key());
                     shown(peer).evicted.merge(evict.key(), had, VersionVector::join);
                     evictions.add(new DecidedEviction(
-                            evict.key(), had, head.newest().image().head()));
+                            peer, evict.key(), had, head.newest().image().head()));
                     evictedWrites.evicted(peer, evict.key(), head.commitId() + 1);
                 }
                 case Change.Write write -> {
@@ -518,6 +518,12 @@ public final class Oracle {
                 "what it had shown before");
         shown.evicted.forEach((key, had) -> loseUnlessKept(shown, key, had, vv(state, key)));
         shown.evicted.clear();
+        // A crash may keep a unit and its eviction, although neither was published.
+        for (DecidedEviction eviction : evictions) {
+            if (eviction.peer() == peer && eviction.isInHistoryOf(state)) {
+                evictedWrites.stored(peer, eviction.key(), eviction.had());
+            }
+        }
         loseUnshownCopies(peer, state);
         List<Written> fresh = seeAll(peer, state);
         if (!shown.mayLack.isEmpty()) {
