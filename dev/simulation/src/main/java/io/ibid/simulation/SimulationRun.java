@@ -82,6 +82,7 @@ public final class SimulationRun implements Simulation {
     private static final double MOVES_PER_PEER_AND_SECOND = 0.1;
     private static final long INSPECTION_US = 500_000;
     private static final long QUIET_US = 5_000_000;
+    private static final long STAGING_POLL_US = 100_000;
 
     /** The time that radios get to notice their lost links and to form a stable mesh. */
     private static final long RADIO_MESH_US = 60_000_000;
@@ -396,6 +397,18 @@ public final class SimulationRun implements Simulation {
         long deadlineUs = time.nowUs() + plan.overtimeMs() * 1_000;
         while (time.nowUs() < deadlineUs && (isAnythingStaged() || time.nowUs() - lastProgressUs() < QUIET_US)) {
             time.runUntil(time.nowUs() + QUIET_US);
+        }
+        finishUnitsInFlight();
+    }
+
+    /**
+     * Each round of anti-entropy offers the refused changes again, so the deadline may fall into such a unit. Bytes
+     * that stay staged outlast this bounded wait.
+     */
+    private void finishUnitsInFlight() {
+        long deadlineUs = time.nowUs() + QUIET_US;
+        while (time.nowUs() < deadlineUs && isAnythingStaged()) {
+            time.runUntil(time.nowUs() + STAGING_POLL_US);
         }
     }
 

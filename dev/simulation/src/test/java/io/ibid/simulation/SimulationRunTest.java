@@ -108,6 +108,13 @@ class SimulationRunTest {
         run(272_671_708, 272_671_708, RunOptions.STORMY.tiny());
     }
 
+    /** In this storm anti-entropy sends two refused changes every few seconds, and also at the deadline. */
+    @Test
+    @Tag("slow")
+    void a_run_does_not_end_within_a_round_of_anti_entropy() {
+        run(272_676_325, 272_676_325, RunOptions.STORMY.tiny());
+    }
+
     /** In this storm a backup holds the retained copy of a write that no reader has seen. */
     @Test
     @Tag("slow")
