@@ -34,36 +34,47 @@ final class PendingCodec {
         Encoded encoded = pending.encoded();
         Edited retained = evicted == null ? null : evicted.retained();
         Change.Keep keep = evicted == null ? null : evicted.keep();
-        ByteWriter out = new ByteWriter(pending.encodedBytes() + 80);
-        out.u8((pending.isChanged() ? CHANGED : 0)
+        ByteWriter head = new ByteWriter();
+        head.u8((pending.isChanged() ? CHANGED : 0)
                 | (evicted == null ? 0 : EVICTED)
                 | (dot == null ? 0 : DOT)
                 | (encoded == null ? 0 : ENCODED)
                 | (retained == null ? 0 : RETAINED)
                 | (keep == null ? 0 : KEPT));
         if (encoded != null) {
-            write(out, encoded);
+            writeHeader(head, encoded);
         }
+        ByteWriter tail = new ByteWriter();
         if (retained != null) {
-            write(out, retained.encoded());
+            writeHeader(tail, retained.encoded());
+            tail.bytes(retained.encoded().body());
         }
         if (keep != null) {
-            out.zigzag(keep.wallMs()).varint(keep.commit()).u8(keep.hasCopy() ? 1 : 0);
+            tail.zigzag(keep.wallMs()).varint(keep.commit()).u8(keep.hasCopy() ? 1 : 0);
         }
-        out.varint(pending.savepoint);
+        tail.varint(pending.savepoint);
         if (evicted != null) {
-            out.blob(evicted.stub().write(new ByteWriter()).toByteArray());
+            tail.blob(evicted.stub().write(new ByteWriter()).toByteArray());
         }
         if (dot != null) {
-            out.fixed64(dot.hlc()).bytes(dot.actor().bytes());
+            tail.fixed64(dot.hlc()).bytes(dot.actor().bytes());
         }
-        return out.toByteArray();
+        return concatenate(head, encoded == null ? new byte[0] : encoded.body(), tail);
     }
 
-    private static void write(ByteWriter out, Encoded encoded) {
+    /** Copies the body only once, because it may take megabytes of a small heap. */
+    private static byte[] concatenate(ByteWriter head, byte[] body, ByteWriter tail) {
+        byte[] bytes = new byte[head.size() + body.length + tail.size()];
+        head.copyTo(bytes, 0);
+        System.arraycopy(body, 0, bytes, head.size(), body.length);
+        tail.copyTo(bytes, head.size() + body.length);
+        return bytes;
+    }
+
+    private static void writeHeader(ByteWriter out, Encoded encoded) {
         out.u8(encoded.flags()).varint(encoded.valueBytes()).varint(encoded.removals());
         out.varint(encoded.greatestActor()).varint(encoded.tombstoneHour()).u8(encoded.mayHaveTokens() ? 1 : 0);
-        out.blob(encoded.body());
+        out.varint(encoded.body().length);
     }
 
     /** @param image the state on which the transaction has begun */
