@@ -2,6 +2,7 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.sync.wire.Message;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiPredicate;
 
@@ -133,6 +134,7 @@ record ResumePlan(
                     .toList();
             if (members.size() == offer.queries().size()
                     && members.size() >= membersMin
+                    && !splitsAnotherBackfill(offer)
                     && isValid.test(offer, members)) {
                 starts.add(new Start(Lane.BACKFILL, members, Reason.CHECKPOINT, i + 1));
                 rest.removeAll(members);
@@ -142,5 +144,24 @@ record ResumePlan(
             starts.add(new Start(Lane.BACKFILL, rest, Reason.NO_VALID_CHECKPOINT));
         }
         return starts;
+    }
+
+    /**
+     * Returns whether the offer has only some of the waiting subscriptions of another offer. That happens if a sync scope
+     * has reopened one of them before their common unit was applied. They must still complete in one unit, or a
+     * transaction would appear in parts.
+     */
+    private boolean splitsAnotherBackfill(Message.BackfillOffer offer) {
+        for (Message.BackfillOffer other : resume.backfills()) {
+            List<Long> together = waiting.stream()
+                    .map(RemoteSubscription::id)
+                    .filter(other.queries()::contains)
+                    .toList();
+            if (!Collections.disjoint(offer.queries(), together)
+                    && !offer.queries().containsAll(together)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

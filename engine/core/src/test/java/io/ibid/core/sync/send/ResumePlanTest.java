@@ -61,11 +61,27 @@ class ResumePlanTest {
 
     @Test
     void each_valid_backfill_continues_on_its_own_lane_and_the_rest_share_one() {
-        assertThat(plan(offer(5, 2L), offer(INVALID, 1L), offer(6, 2L, 3L), offer(7, 3L, 4L)))
+        assertThat(plan(offer(5, 2L), offer(INVALID, 1L), offer(6, 2L), offer(7, 3L, 4L)))
                 .containsExactly(
                         "LIVE [] NO_VALID_CHECKPOINT 0",
                         "BACKFILL [2] CHECKPOINT 1",
                         "BACKFILL [1, 3] NO_VALID_CHECKPOINT 0");
+    }
+
+    @Test
+    void subscriptions_that_have_shared_a_backfill_stay_together() {
+        assertThat(plan(offer(5, 1L), offer(INVALID, 1L, 2L, 3L)))
+                .containsExactly("LIVE [] NO_VALID_CHECKPOINT 0", "BACKFILL [1, 2, 3] NO_VALID_CHECKPOINT 0");
+        assertThat(plan(offer(5, 2L), offer(6, 2L, 3L)))
+                .containsExactly(
+                        "LIVE [] NO_VALID_CHECKPOINT 0",
+                        "BACKFILL [2, 3] CHECKPOINT 2",
+                        "BACKFILL [1] NO_VALID_CHECKPOINT 0");
+    }
+
+    @Test
+    void a_cancelled_subscription_does_not_keep_a_backfill_from_resuming() {
+        assertThat(plan(offer(5, 3L), offer(6, 3L, 4L))).contains("BACKFILL [3] CHECKPOINT 1");
     }
 
     @Test
