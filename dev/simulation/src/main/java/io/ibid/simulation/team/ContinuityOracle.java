@@ -91,8 +91,9 @@ final class ContinuityOracle {
         }
         lastLoginMs = credential.issuedAtMs();
         String holder = credential.userId();
+        history.onEvaluated(holder);
         long floodedUs = TeamSchema.floodOf(holder).stream()
-                .mapToLong(key -> history.sinceUs(holder, RightsHistory.Kind.IS_MEMBER, key))
+                .mapToLong(key -> history.earliestSeniorityUs(holder, key))
                 .min()
                 .orElseThrow();
         for (Value job : TeamSchema.JOB_IDS) {

@@ -11,6 +11,9 @@ final class RightsHistory {
     private final VirtualTime time;
     private final Map<Fact, Long> sinceUs = new HashMap<>();
 
+    /** As {@link #sinceUs}, but a break counts only if the server has issued a credential to the user during it. */
+    private final Map<Fact, Long> evaluatedSinceUs = new HashMap<>();
+
     enum Kind {
         READS,
         WRITES,
@@ -39,6 +42,7 @@ final class RightsHistory {
     private void update(Fact fact, boolean holds) {
         if (holds) {
             sinceUs.putIfAbsent(fact, time.nowUs());
+            evaluatedSinceUs.putIfAbsent(fact, time.nowUs());
         } else {
             sinceUs.remove(fact);
         }
@@ -47,5 +51,19 @@ final class RightsHistory {
     /** Returns {@link Long#MAX_VALUE} if the user lacks the right now. */
     long sinceUs(String user, Kind kind, DocumentKey key) {
         return sinceUs.getOrDefault(new Fact(user, kind, key), Long.MAX_VALUE);
+    }
+
+    /** Records that the server has evaluated the user's sets, and so knows which memberships have ended. */
+    void onEvaluated(String user) {
+        evaluatedSinceUs.keySet().removeIf(fact -> fact.user().equals(user) && !sinceUs.containsKey(fact));
+    }
+
+    /**
+     * Returns the earliest time from which the server may count a membership's seniority, or {@link Long#MAX_VALUE} if it
+     * has ended. A membership that ends and returns between two evaluations keeps its seniority.
+     */
+    long earliestSeniorityUs(String user, DocumentKey membership) {
+        Fact fact = new Fact(user, Kind.IS_MEMBER, membership);
+        return sinceUs.containsKey(fact) ? evaluatedSinceUs.getOrDefault(fact, Long.MAX_VALUE) : Long.MAX_VALUE;
     }
 }
