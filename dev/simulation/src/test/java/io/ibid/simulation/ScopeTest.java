@@ -7,8 +7,10 @@ import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +37,29 @@ class ScopeTest extends SessionFixture {
         TreeMap<String, SyncScope> scopes = new TreeMap<>();
         scopes.put(collection, scope);
         Lab.process(peer).database().sync().restrictTo(new SyncScopes(scopes));
+    }
+
+    @Test
+    void a_subscription_is_not_complete_while_a_progressive_backfill_repeats_it() {
+        lab = Lab.showing(100_000_000);
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.start(device, List.of(server), CARS);
+        lab.run(1_000);
+        scope(server, "cars", SyncScope.LOCAL_PEER_ONLY);
+        lab.write(server, t -> IntStream.range(0, 300).forEach(n -> Lab.insert(t, "cars", "c" + n, "color", n)));
+        lab.run(1_000);
+        SimulatedPeer.Process process = Lab.process(device);
+        assertThat(process.stateOf(CARS)).isEqualTo("complete");
+        List<String> statesAtCommits = new ArrayList<>();
+        process.database().listen(commit -> statesAtCommits.add(process.stateOf(CARS)));
+
+        scope(server, "cars", SyncScope.ALL_PEERS);
+        lab.run(60_000);
+
+        assertThat(statesAtCommits).hasSizeGreaterThan(1).containsOnly("syncing");
+        assertThat(process.stateOf(CARS)).isEqualTo("complete");
     }
 
     private static boolean has(SimulatedPeer peer, String id) {

@@ -96,8 +96,8 @@ public final class SyncEngine {
             SetWatcher setWatcher,
             Supplier<StatementOptions> statements) {
         TokenCache tokens = new TokenCache();
-        ProgressiveSync progressiveSync =
-                new ProgressiveSync(env.timers(), env.durable(), this::onProgressiveSyncEnded);
+        ProgressiveSync progressiveSync = new ProgressiveSync(
+                env.timers(), env.durable(), this::onProgressiveSyncStarted, this::onProgressiveSyncEnded);
         this.receivers = new ReceiverRegistry(env, config, writer, tokens, progressiveSync);
         RoutingFields routing = new RoutingFields();
         try (Published opened = published.get()) {
@@ -379,6 +379,11 @@ public final class SyncEngine {
         sessions.all().forEach(Session::onSubscriptionsChanged);
         interestListener.run();
         status.scheduleRefresh();
+    }
+
+    /** A delayed refresh would let the app see a batch while its subscription still counts as complete. */
+    private void onProgressiveSyncStarted() {
+        status.refresh();
     }
 
     private void onProgressiveSyncEnded() {

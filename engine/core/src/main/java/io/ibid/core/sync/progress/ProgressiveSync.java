@@ -42,6 +42,7 @@ public final class ProgressiveSync {
 
     private final Timers timers;
     private final Storage storage;
+    private final Runnable onStart;
     private final Runnable onEnd;
     private final SortedSet<QueryKey> queries = new TreeSet<>();
 
@@ -50,18 +51,21 @@ public final class ProgressiveSync {
     /**
      * @param storage defers its merges during a progressive sync, or it would rewrite the earlier batches again and
      *     again
+     * @param onStart called before the first batch of a query becomes visible
      * @param onEnd called when units need not be withheld any longer
      */
-    public ProgressiveSync(Timers timers, Storage storage, Runnable onEnd) {
+    public ProgressiveSync(Timers timers, Storage storage, Runnable onStart, Runnable onEnd) {
         this.storage = storage;
         this.timers = timers;
+        this.onStart = onStart;
         this.onEnd = onEnd;
     }
 
     /** At startup: continues the progressive sync that a stored resume token records, if any. */
     public void restore(StoreId from, ResumeToken token) {
         if (token.partial() != null) {
-            start(from, token.partial().queries());
+            queries.addAll(token.partial().queries());
+            receiveFrom(from);
             onDisconnected(from);
         }
     }
@@ -73,7 +77,13 @@ public final class ProgressiveSync {
 
     /** Called before each batch of these queries becomes visible. */
     public void start(StoreId from, Collection<QueryKey> backfilled) {
-        queries.addAll(backfilled);
+        receiveFrom(from);
+        if (queries.addAll(backfilled)) {
+            onStart.run();
+        }
+    }
+
+    private void receiveFrom(StoreId from) {
         if (!phase.equals(new Phase.Receiving(from))) {
             transitionTo(new Phase.Receiving(from));
         }

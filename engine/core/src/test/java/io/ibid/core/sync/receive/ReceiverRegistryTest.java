@@ -52,7 +52,7 @@ class ReceiverRegistryTest {
     };
     private final MemoryAccounts memory = MemoryAccounts.ofHeap(1 << 30);
     private final ProgressiveSync progressive =
-            new ProgressiveSync(timers, new MemoryStorage(), () -> calls.add("progressive sync ended"));
+            new ProgressiveSync(timers, new MemoryStorage(), () -> {}, () -> calls.add("progressive sync ended"));
     private final ReceiverRegistry registry = new ReceiverRegistry(
             new Env(
                     recording(Clock.class, "clock"),
