@@ -2,6 +2,7 @@ package io.ibid.simulation.team;
 
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.crdt.UndoActors;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
@@ -68,7 +69,7 @@ final class GrantOracle {
             waiting.removeAll(events);
             if (!events.isEmpty()) {
                 arrived.put(key, events);
-                if (!after.filter(dot -> !before.covers(dot) && known.add(dot)).isEmpty()) {
+                if (!areOnlySettlements(after.filter(dot -> !before.covers(dot) && known.add(dot)))) {
                     checkUndo(commit, key, events);
                 }
             }
@@ -76,6 +77,12 @@ final class GrantOracle {
         if (commit.origin() != null && !arrived.isEmpty()) {
             TeamSchema.USERS.forEach(user -> checkGains(commit, arrived, user));
         }
+    }
+
+    /** A merge that settles a late edit against an earlier undo adds an event too, but takes no change back. */
+    private static boolean areOnlySettlements(VersionVector added) {
+        return !UndoActors.occurIn(added)
+                && added.filter(dot -> !UndoActors.contains(dot.actor())).isEmpty();
     }
 
     private static VersionVector versionOf(Published state, DocumentKey key) {
