@@ -2,13 +2,10 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.database.Write;
 import io.ibid.core.database.WritePath;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.Decided;
-import io.ibid.core.store.change.Change;
 import io.ibid.core.store.check.Check;
-import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.context.SessionContext;
@@ -229,30 +226,6 @@ class FullDiskTest {
         showing.run(10_000);
         assertThat(Lab.knows(receiver, "orders", "second")).isTrue();
         assertThat(Lab.knows(receiver, "menu", "m99")).isTrue();
-    }
-
-    /** Holds the write lock, like an open transaction of the app. */
-    private record IdleWrite() implements Write {
-        @Override
-        public String who() {
-            return "The test";
-        }
-
-        @Override
-        public Decision decision() {
-            return head -> Change.NOTHING;
-        }
-
-        @Override
-        public boolean isShared() {
-            return false;
-        }
-
-        @Override
-        public void granted() {}
-
-        @Override
-        public void done(Decided decided) {}
     }
 
     private Value.Struct serverRow(String collection) {

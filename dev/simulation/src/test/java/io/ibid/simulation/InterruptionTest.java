@@ -3,11 +3,15 @@ package io.ibid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.database.WritePath;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ReconStep;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.disk.Inspection;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.MeshOracle;
@@ -113,6 +117,62 @@ class InterruptionTest extends SessionFixture {
         lab.run(20);
         lab.network.resetOne();
         theirCarArrives();
+    }
+
+    /** The device offers two checkpoints: one for the cars alone, and an older one for the cars and the bikes. */
+    @Test
+    void a_transaction_arrives_whole_although_a_scope_has_reopened_a_part_of_its_backfill() {
+        Tuning.Scope prebuilding = Tuning.production()
+                .with(SyncThreshold.PREBUILD_BYTES, 400)
+                .with(SyncThreshold.PREBUILD_STEP_BYTES, 8_000)
+                .install();
+        try (prebuilding) {
+            lab = Lab.slow(1_000_000);
+            server = lab.peer(true);
+            device = lab.peer(false);
+            device.useFiles(new Inspection());
+            lab.start(server, List.of());
+            lab.start(device, List.of(), CARS, BIKES);
+            insertCars(server, 300);
+            lab.write(server, t -> {
+                Lab.insert(t, "cars", "pair", "x", 1);
+                Lab.insert(t, "bikes", "pair", "x", 1);
+            });
+            dial();
+            await(server, Message.Cut.class::isInstance);
+
+            // The unit stays staged, because the build of its tables waits for the write lock.
+            WritePath writer = Lab.process(device).database().writer();
+            writer.request(new IdleWrite());
+            scope(SyncScope.LOCAL_PEER_ONLY);
+            put(server, "cars", "withheld");
+            lab.run(5);
+            scope(SyncScope.ALL_PEERS);
+            lab.run(100);
+            lab.network.resetOne();
+            lab.run(10);
+            lab.sent.clear();
+            writer.release();
+            lab.run(60_000);
+        }
+
+        assertThat(offeredBackfills())
+                .extracting(offer -> offer.queries().size())
+                .containsExactly(1, 2);
+        assertThat(lab.commits)
+                .filteredOn(commit -> commit.startsWith(device.address()) && commit.contains("/pair"))
+                .first()
+                .asString()
+                .contains("cars/pair", "bikes/pair");
+        assertThat(Lab.knows(device, "cars", "withheld")).isTrue();
+    }
+
+    private List<Message.BackfillOffer> offeredBackfills() {
+        return lab.sent.stream()
+                .flatMap(frame -> frame.messages().stream())
+                .filter(Message.Resume.class::isInstance)
+                .flatMap(resume -> ((Message.Resume) resume).backfills().stream())
+                .toList();
     }
 
     @Test
