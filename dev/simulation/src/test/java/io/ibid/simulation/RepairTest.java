@@ -2,14 +2,19 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.database.WritePath;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A remote peer that sends an older version receives the newer one, even if the link or the process fails in between.
@@ -130,6 +135,40 @@ class RepairTest extends SessionFixture {
         lab.start(friend, List.of(device), BLUE);
         lab.run(10_000);
         requireRepaired(friend, ids.stream().sorted().skip(8_000).toList());
+    }
+
+    /** The queue holds four repairs. Each document is in the device's unit twice, and must take only one place. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 4, 5, 9})
+    void all_documents_are_repaired_although_their_unit_has_several_deltas_of_each(int count) {
+        List<String> ids = ids(count);
+        Tuning.Scope smallQueue = Tuning.production()
+                .with(StoreThreshold.QUEUED_REPAIR_DOCUMENTS, 4)
+                .install();
+        try (smallQueue) {
+            server = lab.peer(true);
+            device = lab.peer(false);
+            lab.start(server, List.of());
+            lab.start(device, List.of(server), BLUE);
+            lab.write(server, t -> ids.forEach(id -> Lab.insert(t, "cars", id, "color", "red")));
+            lab.run(1_000);
+
+            // While the server cannot apply the first unit, both edits of each car join the second one.
+            WritePath writer = Lab.process(server).database().writer();
+            writer.request(new IdleWrite());
+            lab.write(device, t -> Lab.insert(t, "bikes", "first"));
+            lab.run(100);
+            for (String field : List.of("doors", "seats")) {
+                lab.write(device, t -> ids.forEach(id -> Lab.insert(t, "cars", id, field, 4)));
+                lab.run(100);
+            }
+            writer.release();
+            lab.run(10_000);
+        }
+
+        assertThat(ids)
+                .allSatisfy(
+                        id -> assertThat(Lab.field(device, "cars", id, "color")).isEqualTo("red"));
     }
 
     @Test

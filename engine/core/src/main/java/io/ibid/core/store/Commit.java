@@ -173,7 +173,7 @@ public final class Commit implements AutoCloseable {
 
     /**
      * Returns the documents of a unit for which the sender needs a repair, because this store has changes that the
-     * sender lacks. Lists at most {@link StoreThreshold#QUEUED_REPAIR_DOCUMENTS}.
+     * sender lacks. Lists at most {@link StoreThreshold#QUEUED_REPAIR_DOCUMENTS}, and each once.
      */
     public List<DocumentKey> repairs() {
         return repairs;

@@ -45,6 +45,7 @@ import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -83,7 +84,10 @@ public final class Apply {
     private final DeliveredWriter delivered;
     private final PurgeRecords purgeRecords;
     private final List<Touch> touched = new ArrayList<>();
-    private final List<DocumentKey> repairs = new ArrayList<>();
+
+    /** Has each document once, because the queue of repairs looks for more in the store only after these have filled it. */
+    private final Set<DocumentKey> repairs = new LinkedHashSet<>();
+
     private final List<DocumentKey> behindReleasedCopy = new ArrayList<>();
     private final List<Loss> forks = new ArrayList<>();
     private boolean evicts;
@@ -205,7 +209,7 @@ public final class Apply {
                 tables.collections(),
                 evicts,
                 behindReleasedCopy,
-                repairs,
+                List.copyOf(repairs),
                 tables.newReferences(),
                 tables.withManyWriters());
     }
