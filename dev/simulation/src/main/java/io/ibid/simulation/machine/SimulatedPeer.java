@@ -396,6 +396,7 @@ public final class SimulatedPeer {
         private @Nullable Grant appliedGrant;
         private @Nullable IbidException loginFailure;
         private long lastBuildStepUs;
+        private int failedOpenings;
         private final MemoryStorage scratch = new MemoryStorage();
         private final Database database;
 
@@ -429,9 +430,19 @@ public final class SimulatedPeer {
                     new StoreSalvage.Surroundings(identity, blobs, this, this),
                     () -> afterSalvage(this));
             Storage durable = Store.cached(salvaging, memory);
-            Database opened = salvaging.openSalvaged(durable, () -> open(identity, durable, memory));
+            Database opened = salvaging.openSalvaged(durable, () -> openOrCancelTimers(identity, durable, memory));
             opened.salvageWith(salvaging);
             return opened;
+        }
+
+        /** A host stops the loop of a database that has failed to open. */
+        private Database openOrCancelTimers(StoreIdentity identity, Storage durable, MemoryAccounts memory) {
+            try {
+                return open(identity, durable, memory);
+            } catch (RuntimeException failure) {
+                failedOpenings++;
+                throw failure;
+            }
         }
 
         private Database open(StoreIdentity identity, Storage durable, MemoryAccounts memory) {
@@ -728,8 +739,9 @@ public final class SimulatedPeer {
         public Timer after(long delayMs, Runnable task) {
             boolean[] cancelled = new boolean[1];
             long delayUs = delayMs * 1_000 + random.nextLong(20);
+            int failedBefore = failedOpenings;
             time.after(delayUs, () -> {
-                if (up && !cancelled[0]) {
+                if (up && !cancelled[0] && failedOpenings == failedBefore) {
                     onLoop(task);
                 }
             });
