@@ -41,6 +41,9 @@ public final class MeshOracle {
     private final Oracle oracle;
     private final List<SimulatedPeer> peers;
 
+    /** By peer: the id that its store had at its last start. */
+    private final Map<Integer, StoreId> startedAs = new TreeMap<>();
+
     public MeshOracle(Conditions conditions, Oracle oracle, List<SimulatedPeer> peers) {
         this.conditions = conditions;
         this.oracle = oracle;
@@ -80,6 +83,10 @@ public final class MeshOracle {
     /** Records that the peer has opened its store. */
     public void started(int peer, Published state) {
         oracle.opened(peer, state.storeId());
+        StoreId before = startedAs.put(peer, state.storeId());
+        if (before != null && !before.equals(state.storeId())) {
+            oracle.guarantees().restored(peer); // the store has dropped its resume tokens with its former id
+        }
         oracle.stores().forEach(sender -> backfilled(peer, state, sender));
     }
 
