@@ -3,6 +3,7 @@ package io.ibid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.database.WritePath;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.read.Published;
@@ -64,6 +65,26 @@ class RollbackTest extends SessionFixture {
         }
         restart(device, server);
         server.disk().repair();
+        lab.run(SETTLE_MS);
+
+        assertThat(field(device, "state")).isEqualTo("paid");
+        note(device);
+        assertBothHistories(111, device, server);
+    }
+
+    /** The server's token ends before the unit until that unit is committed, so it is valid in both histories. */
+    @Test
+    void a_unit_that_is_committed_during_the_next_session_returns_to_its_sender() {
+        connect();
+        open(device);
+        PowerCutStorage backup = device.disk().copy(7);
+        WritePath writer = Lab.process(server).database().writer();
+        writer.request(new IdleWrite());
+        pay(device);
+        rollBack(device, backup);
+        restart(device, server);
+        lab.run(1_000);
+        writer.release();
         lab.run(SETTLE_MS);
 
         assertThat(field(device, "state")).isEqualTo("paid");

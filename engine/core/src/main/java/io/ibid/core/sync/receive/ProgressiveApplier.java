@@ -173,13 +173,12 @@ final class ProgressiveApplier {
         ResumeToken token = tokens.withPartial(lane.progressAfter(batch.getLast(), keys));
         StagedUnit staged = writer.prepare(batch, List.of(), 0, token, prebuilder.takeBatch(batch));
         submittedBytes += staged.stagedBytes();
-        context.registry().batchStarted(context.sender());
         writer.submit(staged, staged::decideBatch, decided -> {
             prebuilder.onDecided();
             boolean isApplied = UnitWriter.isApplied(decided);
-            context.registry()
-                    .batchEnded(
-                            context.sender(), !isApplied && context.session().isEnded());
+            if (!isApplied && context.session().isEnded()) {
+                context.registry().onBatchLost();
+            }
             if (isApplied || context.session().isEnded()) {
                 batch.forEach(Segment::discard);
             }

@@ -174,23 +174,17 @@ public final class Receiver {
         }
     }
 
+    /**
+     * Waits for the write that an earlier session has in flight, because that write advances the token. The older token
+     * would hide a rollback of the sender to before that write. It would also repeat a backfill, and let live changes
+     * overtake it.
+     */
     private void load() {
-        if (mustAwaitEarlierSession()) {
+        if (context.registry().isApplying(context.sender())) {
             context.afterPendingWrites(this::prepareResume);
         } else {
             prepareResume();
         }
-    }
-
-    /** Returns whether RESUME depends on the outcome of a write that an earlier session has in flight. */
-    private boolean mustAwaitEarlierSession() {
-        if (context.registry().isApplyingBatch(context.sender())) {
-            return true; // the batch decides where its backfill resumes
-        }
-        // The unit may complete a less urgent query. With the older token, its backfill would run again, and the live
-        // changes of the urgent queries would overtake it.
-        return context.host().subscriptions().hasPriorities()
-                && context.registry().isApplying(context.sender());
     }
 
     private void prepareResume() {

@@ -52,9 +52,6 @@ public final class ReceiverRegistry {
     /** The writers that have a write in flight, each with its sender. A write may outlast its session. */
     private final Map<UnitWriter, StoreId> writing = new LinkedHashMap<>();
 
-    /** The sender of each progressive batch that is being written. */
-    private final List<StoreId> batches = new ArrayList<>();
-
     /** The builds that have all their segments, at most two of each session. Only the first one runs. */
     private final Queue<TableBuild> finishingBuilds = new ArrayDeque<>();
 
@@ -169,25 +166,9 @@ public final class ReceiverRegistry {
         return writing.containsValue(sender);
     }
 
-    void batchStarted(StoreId sender) {
-        batches.add(sender);
-    }
-
-    /**
-     * @param isLost whether the batch's session has ended without applying it, so that the checkpoint of its lane is
-     *     wrong
-     */
-    void batchEnded(StoreId sender, boolean isLost) {
-        if (!batches.remove(sender)) {
-            throw new AssertionError("no progressive batch of " + sender + " is in flight");
-        }
-        if (isLost) {
-            interrupted.restartBackfills();
-        }
-    }
-
-    boolean isApplyingBatch(StoreId sender) {
-        return batches.contains(sender);
+    /** Called when a session has ended without applying its progressive batch, so that its lane's checkpoint is wrong. */
+    void onBatchLost() {
+        interrupted.restartBackfills();
     }
 
     // ---- interrupted transfers
