@@ -85,7 +85,7 @@ public final class MeshOracle {
         oracle.opened(peer, state.storeId());
         StoreId before = startedAs.put(peer, state.storeId());
         if (before != null && !before.equals(state.storeId())) {
-            oracle.guarantees().restored(peer); // the store has dropped its resume tokens with its former id
+            oracle.guarantees().startedWithNewId(peer);
         }
         oracle.stores().forEach(sender -> backfilled(peer, state, sender));
     }
