@@ -16,6 +16,7 @@ import io.ibid.server.database.DatabaseCatalog;
 import io.ibid.server.database.HostedDatabase;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -193,14 +194,8 @@ public final class ClusterArchive implements Archive, AutoCloseable {
         }
         Archiver archiver =
                 new Archiver(shared, database, storage, term.scratch(), null, supervisor::onFirstGeneration);
-        long intervalUs = settings.upkeepIntervalUs();
-        List<Future<?>> tasks = List.of(
-                repeat(watch, supervisor::tick, ArchiveSupervisor.TICK_MS),
-                upkeep.scheduleWithFixedDelay(
-                        shared.expiry()::run,
-                        Math.min(ContinuousArchive.FIRST_RETENTION_US, intervalUs),
-                        intervalUs,
-                        TimeUnit.MICROSECONDS));
+        List<Future<?>> tasks = new ArrayList<>(shared.expiry().scheduleOn(upkeep));
+        tasks.add(repeat(watch, supervisor::tick, ArchiveSupervisor.TICK_MS));
         led.put(database.id(), new Led(storage, archiver));
         storage.beforeClose(() -> {
             if (!hasEnded.getAndSet(true)) {

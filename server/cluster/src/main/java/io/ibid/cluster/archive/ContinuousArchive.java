@@ -35,8 +35,6 @@ import org.slf4j.LoggerFactory;
 public final class ContinuousArchive implements Archive, StoreRecorder, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ContinuousArchive.class);
 
-    static final long FIRST_RETENTION_US = TimeUnit.MINUTES.toMicros(1);
-
     /** How long the start waits for a synchronous archive. The creation of a database waits as long as a write. */
     static final Duration OPENING_PATIENCE = Duration.ofSeconds(1);
 
@@ -181,9 +179,7 @@ public final class ContinuousArchive implements Archive, StoreRecorder, AutoClos
         long tickMs = ArchiveSupervisor.TICK_MS;
         Future<?> unusedWatch =
                 watch.scheduleWithFixedDelay(shared.supervisor()::tick, tickMs, tickMs, TimeUnit.MILLISECONDS);
-        long intervalUs = settings.upkeepIntervalUs();
-        Future<?> unusedUpkeep = upkeep.scheduleWithFixedDelay(
-                shared.expiry()::run, Math.min(FIRST_RETENTION_US, intervalUs), intervalUs, TimeUnit.MICROSECONDS);
+        shared.expiry().scheduleOn(upkeep);
         VerificationSchedule schedule = new VerificationSchedule(
                 settings,
                 destination,

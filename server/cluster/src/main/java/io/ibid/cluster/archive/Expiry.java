@@ -7,6 +7,9 @@ import io.ibid.server.database.DatabaseCatalog;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,6 +18,8 @@ import org.slf4j.LoggerFactory;
 /** Deletes what the {@link Retention} no longer keeps. Runs on the upkeep thread; any thread may read the failure. */
 final class Expiry {
     private static final Logger LOG = LoggerFactory.getLogger(Expiry.class);
+
+    private static final long FIRST_RUN_US = TimeUnit.MINUTES.toMicros(1);
 
     private final ArchiveSession session;
     private final OwnStores stores;
@@ -25,6 +30,9 @@ final class Expiry {
     private final @Nullable DroppedArchives dropped;
 
     private volatile @Nullable String failure;
+
+    /** The supervisor's count of doubts when the latest run began. The end of an outage raises that count. */
+    private long doubtsAtRun;
 
     Expiry(
             ArchiveSession session,
@@ -45,7 +53,25 @@ final class Expiry {
         return failure;
     }
 
-    void run() {
+    /** Schedules the runs on the upkeep thread, and returns the tasks. */
+    List<Future<?>> scheduleOn(ScheduledExecutorService upkeep) {
+        long intervalUs = session.settings().upkeepIntervalUs();
+        long tickMs = ArchiveSupervisor.TICK_MS;
+        return List.of(
+                upkeep.scheduleWithFixedDelay(
+                        this::run, Math.min(FIRST_RUN_US, intervalUs), intervalUs, TimeUnit.MICROSECONDS),
+                upkeep.scheduleWithFixedDelay(this::repeatAfterOutage, tickMs, tickMs, TimeUnit.MILLISECONDS));
+    }
+
+    /** Without this, an outage of seconds would be reported as a fault of the expiry until the next regular run. */
+    private void repeatAfterOutage() {
+        if (failure != null && supervisor.doubts() != doubtsAtRun) {
+            run();
+        }
+    }
+
+    private void run() {
+        doubtsAtRun = supervisor.doubts();
         List<Abandonment> abandoned = supervisor.abandoned();
         try {
             if (abandoned != null) {

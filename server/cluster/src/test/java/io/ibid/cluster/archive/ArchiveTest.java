@@ -79,8 +79,8 @@ final class ArchiveTest {
     private boolean acceptsPartial;
     private Set<String> abandoned = Set.of();
 
-    /** While this is not null, the uploads of the bases whose names begin with it hang. */
-    private volatile @Nullable String slowBases;
+    /** While this is not null, the uploads of the objects whose names begin with it hang. */
+    private volatile @Nullable String slowUploads;
 
     /** This object is deleted just before the server next reads it, so that no rewrite undoes the loss. */
     private volatile @Nullable Path doomed;
@@ -104,7 +104,7 @@ final class ArchiveTest {
         @Override
         public void put(String name, byte[] content) {
             try {
-                for (String slow = slowBases; slow != null && name.startsWith("bases/" + slow); slow = slowBases) {
+                for (String slow = slowUploads; slow != null && name.startsWith(slow); slow = slowUploads) {
                     Thread.sleep(20);
                 }
             } catch (InterruptedException e) {
@@ -513,7 +513,7 @@ final class ArchiveTest {
         Duration exposed = Duration.between(beforeLoss, Instant.now());
         assertThat(archive.status().lag()).isGreaterThanOrEqualTo(exposed);
         assertThat(archive.flush()).isNotDone();
-        slowBases = null;
+        slowUploads = null;
         server.flush();
         assertThat(archive.status().error()).isNull();
         assertThat(restoredOrders(null)).containsExactly(1, 2, 3);
@@ -526,7 +526,7 @@ final class ArchiveTest {
         retention = Duration.ofSeconds(4);
         try (ArchivedServer server = serve("data")) {
             server.flush();
-            slowBases = "";
+            slowUploads = "bases/";
             Instant beforeOrders = Instant.now();
             Path segment = archiveThreeOrders(server);
             for (Path lost : kind.equals("segment") ? List.of(segment) : files("bases")) {
@@ -550,7 +550,7 @@ final class ArchiveTest {
             server.flush();
         }
         Files.delete(segment);
-        slowBases = "";
+        slowUploads = "bases/";
         try (ArchivedServer server = serve("data")) {
             Wait.until(() -> files("generations").size() == 4);
             assertReportedAndHealed(server, beforeOrders);
@@ -567,7 +567,7 @@ final class ArchiveTest {
             isGone = true;
             Wait.until(server.archive(MAIN)::status, status -> status.error() != null);
             Files.delete(segment);
-            slowBases = "";
+            slowUploads = "bases/";
             isGone = false;
             assertReportedAndHealed(server, beforeOrders);
         }
@@ -718,7 +718,7 @@ final class ArchiveTest {
             server.flush();
         }
         restore("second", withinSegment, null);
-        slowBases = "";
+        slowUploads = "bases/";
         try (ArchivedServer server = serve("second")) {
             server.order(MAIN, 3);
             server.flush();
@@ -727,7 +727,7 @@ final class ArchiveTest {
             try (ArchivedServer third = new ArchivedServer(root.resolve("third"), null, key)) {
                 assertThat(third.orders(MAIN)).containsExactly(1, 3);
             }
-            slowBases = null;
+            slowUploads = null;
         }
     }
 
@@ -738,7 +738,7 @@ final class ArchiveTest {
             server.server.databases().create("south");
             server.server.databases().create("southwest");
         }
-        slowBases = "s";
+        slowUploads = "bases/s";
         try (ArchivedServer server = serve("data")) {
             Wait.until(() -> files("generations").size() == 3);
             server.server.databases().create("north");
@@ -746,7 +746,7 @@ final class ArchiveTest {
             Wait.until(
                     server.archive("north")::status, status -> status.lastBase() != null && status.pendingBytes() == 0);
             assertThat(files("bases")).hasSize(1);
-            slowBases = null;
+            slowUploads = null;
         }
     }
 
@@ -799,7 +799,7 @@ final class ArchiveTest {
     void with_archive_sync_no_database_acknowledges_a_write_before_the_main_one_has_a_base(Origin origin)
             throws Exception {
         Path data = folderFrom(origin);
-        slowBases = MAIN;
+        slowUploads = "bases/" + MAIN;
         try (ArchivedServer server = serveSynchronously(data, Wait.LIMIT);
                 ExecutorService writers = Executors.newCachedThreadPool()) {
             List<Future<?>> orders = List.of(
@@ -813,7 +813,7 @@ final class ArchiveTest {
                 assertThat(orders.getFirst()).as("the main database's order").isNotDone();
                 assertThat(orders.getLast()).as("the further database's order").isNotDone();
             } finally {
-                slowBases = null;
+                slowUploads = null;
             }
             for (Future<?> order : orders) {
                 order.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
@@ -870,7 +870,7 @@ final class ArchiveTest {
             server.order("north", 1);
             server.flush();
             DatabaseArchive north = server.archive("north");
-            slowBases = MAIN;
+            slowUploads = "bases/" + MAIN;
             try {
                 loseMainDescriptor(server);
                 Duration lagOfMain = server.archive(MAIN).status().lag();
@@ -878,7 +878,7 @@ final class ArchiveTest {
                 assertThat(north.flush()).isNotDone();
                 assertThat(north.archivedCommit()).isZero();
             } finally {
-                slowBases = null;
+                slowUploads = null;
             }
             server.flush();
             assertThat(north.archivedCommit()).isPositive();
@@ -905,7 +905,7 @@ final class ArchiveTest {
                 server.server.databases().create(id);
             }
         }
-        slowBases = MAIN;
+        slowUploads = "bases/" + MAIN;
         Instant starting = Instant.now();
         try (ArchivedServer server = serveSynchronously(data, Wait.LIMIT)) {
             try {
@@ -915,7 +915,7 @@ final class ArchiveTest {
                 assertThat(Duration.between(stopping, Instant.now()).toMillis())
                         .isLessThan(SdkThreshold.CLOSE_DRAIN_MS.value());
             } finally {
-                slowBases = null;
+                slowUploads = null;
             }
         }
         try (ArchivedServer server = serveSynchronously(data, Wait.LIMIT)) {
@@ -934,7 +934,7 @@ final class ArchiveTest {
             server.server.databases().create("south");
             server.server.databases().create("southwest");
         }
-        slowBases = "south";
+        slowUploads = "bases/south";
         try (ArchivedServer server = serve("data")) {
             try {
                 server.archive(MAIN).flush().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
@@ -943,7 +943,7 @@ final class ArchiveTest {
                 server.archive(MAIN).flush().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
                 assertThat(files("bases")).hasSize(2).isEqualTo(files("bases/shop.0"));
             } finally {
-                slowBases = null;
+                slowUploads = null;
             }
         }
     }
@@ -951,14 +951,14 @@ final class ArchiveTest {
     @Test
     @Tag("long")
     void a_segment_that_is_lost_during_the_upload_of_its_base_brings_another_base() throws Exception {
-        slowBases = "";
+        slowUploads = "bases/";
         try (ArchivedServer server = serve("data")) {
             try {
                 server.order(MAIN, 1);
                 Wait.until(() -> !files("segments").isEmpty());
                 Files.delete(files("segments").getFirst());
             } finally {
-                slowBases = null;
+                slowUploads = null;
             }
             Wait.until(() -> files("bases").size() == 2);
             server.flush();
@@ -988,7 +988,7 @@ final class ArchiveTest {
     @Test
     void a_restore_that_is_not_whole_must_be_accepted() throws Exception {
         try (ArchivedServer server = serve("data")) {
-            slowBases = "north";
+            slowUploads = "bases/north";
             server.server.databases().create("north");
             server.archive(MAIN).flush().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
             assertThatThrownBy(() -> restore("second", null, null))
@@ -996,7 +996,7 @@ final class ArchiveTest {
             assertThat(root.resolve("second")).doesNotExist();
             acceptsPartial = true;
             assertThat(restore("second", null, null).notes()).anyMatch(note -> note.startsWith("not whole: north"));
-            slowBases = null;
+            slowUploads = null;
         }
     }
 
@@ -1010,13 +1010,44 @@ final class ArchiveTest {
         }
         restore("second", null, null);
         new ArchivedServer(root.resolve("second"), null, null).close(); // so that it needs new bases
-        slowBases = id;
+        slowUploads = "bases/" + id;
         try (ArchivedServer server = serve("second")) {
             Wait.until(server.archive(id.equals(MAIN) ? "north" : MAIN)::status, status -> status.lastBase() != null);
             Wait.until(() -> files("generations").size() == 4);
             assertThatThrownBy(() -> restore("third", null, null))
                     .hasMessageContainingAll(id + ": the writes after", "did not complete the base", "--partial");
-            slowBases = null;
+            slowUploads = null;
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_database_that_a_restored_server_has_not_begun_to_archive_must_be_accepted() throws Exception {
+        try (ArchivedServer server = serve("data")) {
+            server.server.databases().create("north");
+            server.flush();
+        }
+        restore("second", null, null);
+        slowUploads = "generations/north";
+        try (ArchivedServer server = serve("second")) {
+            server.order("north", 1);
+            server.order(MAIN, 2);
+            server.archive(MAIN).flush().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
+            assertThatThrownBy(() -> restore("third", null, null))
+                    .hasMessageContainingAll("north: the branch", "has archived nothing of it", "--partial");
+            slowUploads = null;
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void an_expiry_that_an_outage_has_made_fail_runs_again_when_the_outage_ends() throws Exception {
+        try (ArchivedServer server = serve("data")) {
+            server.flush();
+            isGone = true;
+            Wait.until(server.archive(MAIN)::status, status -> status.expiryError() != null);
+            isGone = false;
+            Wait.until(server.archive(MAIN)::status, status -> status.expiryError() == null);
         }
     }
 
