@@ -103,6 +103,7 @@ record RestoreOracle(ArchiveModel model, RestorePoint point, String database, In
         boolean namesCommits = String.valueOf(refusal.getMessage()).contains("--commit");
         boolean isJustified = model.mayHaveGapAt(time)
                 || model.runs().stream().anyMatch(run -> run.id.equals(branch) && model.mayHaveExpired(run))
+                || namesUnarchivedRun(refusal)
                 || switch (point) {
                     case RestorePoint.Newest newest -> false;
                     case RestorePoint.Commit commit -> model.isBeyondRetention(time);
@@ -114,6 +115,13 @@ record RestoreOracle(ArchiveModel model, RestorePoint point, String database, In
         if (!isJustified || refusal.code() == ErrorCode.STORE_CORRUPT) {
             throw new AssertionError("the model sees no reason for: " + refusal.getMessage(), refusal);
         }
+    }
+
+    /** Whether the refusal misses a database of a run that has not yet reported anything as archived. */
+    private boolean namesUnarchivedRun(IbidException refusal) {
+        String message = String.valueOf(refusal.getMessage());
+        return model.runs().stream()
+                .anyMatch(run -> !run.isArchived && message.contains(run.id + " has archived nothing of it"));
     }
 
     private static void requireNone(Set<ModelChange> changes, String failure) {
