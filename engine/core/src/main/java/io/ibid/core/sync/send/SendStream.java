@@ -305,7 +305,7 @@ final class SendStream {
         PlainFields plain = isDigest || !PlainFields.isWantedWhole(record, base) || buffer.mayBeStaged(key, record.vv())
                 ? null
                 : context.host().recentChanges().plainFields(record);
-        if (plain != null && EntryBounds.surelyFits(plain, record.sizeBytes())) {
+        if (plain != null && EntryBounds.surelyFits(key, plain, record.sizeBytes(), signature.length)) {
             buffer.append(key, plain, signature);
             onWritten(key);
             return true;

@@ -43,13 +43,21 @@ public final class EntryBounds {
      * Returns whether every reader accepts the document. If that is not certain, the other checks decide on
      * its delta.
      */
-    public static boolean surelyFits(PlainFields document, int recordBytes) {
+    public static boolean surelyFits(DocumentKey key, PlainFields document, int recordBytes, int signatureBytes) {
         Delta rest = document.rest();
         long pathChars = document.leaves().pathChars() + pathChars(rest);
         long items = document.dots().length + items(rest);
-        return rest.vv().size() <= SyncThreshold.SMALL_VECTOR_ACTORS.value()
-                && items <= SyncThreshold.SMALL_ENTRY_DOTS.value()
-                && bytesAtMost(pathChars, items, recordBytes) <= SyncThreshold.ENTRY_BYTES.value();
+        if (rest.vv().size() > SyncThreshold.SMALL_VECTOR_ACTORS.value()
+                || items > SyncThreshold.SMALL_ENTRY_DOTS.value()) {
+            return false;
+        }
+        long bytesMax = SyncThreshold.ENTRY_BYTES.value() - signatureBytes;
+        if (bytesAtMost(pathChars, items, recordBytes) <= bytesMax) {
+            return true;
+        }
+        // The leaves are CBOR already. To measure a delta instead would take three more copies of a large document.
+        long withLeaves = bytesAtMost(pathChars, items, 0) + document.leaves().cbor().length;
+        return withLeaves <= bytesMax && withLeaves + encodeAlone(key, rest).size() <= bytesMax;
     }
 
     private static long bytesAtMost(long pathChars, long items, int recordBytes) {

@@ -188,6 +188,32 @@ final class PlainEntryTest {
     }
 
     @Test
+    void a_document_of_the_largest_size_takes_the_short_path() {
+        Record record = Record.of(KEY, inserted(edit -> edit.set(Path.of("text"), Value.of("x".repeat(5_200_000)))));
+        PlainFields plain = PlainFields.of(record, new MapFlattener());
+
+        assertThat(EntryBounds.surelyFits(KEY, plain, record.sizeBytes(), 0)).isTrue();
+    }
+
+    @Test
+    void no_document_takes_the_short_path_if_its_entry_is_one_byte_too_large() {
+        MapFlattener flattener = new MapFlattener();
+        for (Document document : documents()) {
+            Record record = Record.of(KEY, document);
+            PlainFields plain = PlainFields.of(record, flattener);
+            if (plain == null) {
+                continue;
+            }
+            ByteWriter entry = new ByteWriter();
+            new EntryWriter(new DictionaryWriter(0)).write(entry, KEY, plain.rest(), plain);
+            int signatureBytes = SyncThreshold.ENTRY_BYTES.intValue() - entry.size() + 1;
+
+            assertThat(EntryBounds.surelyFits(KEY, plain, record.sizeBytes(), signatureBytes))
+                    .isFalse();
+        }
+    }
+
+    @Test
     void a_document_is_wanted_whole_only_if_its_delta_is_that_for_an_empty_peer() {
         int whole = 0;
         int partial = 0;
