@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.disk.Inspection;
 import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -24,15 +28,18 @@ class PrebuiltTablesTest extends SessionFixture {
     private static final int SPARE_COMMITS = 10;
     private static final String FIRST = "id-100000";
 
-    private final Tuning.Scope scope = Tuning.production()
-            .with(SyncThreshold.PREBUILD_BYTES, 400)
-            .with(SyncThreshold.PREBUILD_STEP_BYTES, 8_000)
-            .with(SyncThreshold.PREBUILD_SPARE_COMMITS, SPARE_COMMITS)
-            .with(DiskThreshold.BULK_SORT_BYTES, 16 << 10)
-            .install();
+    private final Tuning.Scope scope = smallSteps().install();
 
     PrebuiltTablesTest() {
         lab = Lab.slow(50_000);
+    }
+
+    private static Tuning smallSteps() {
+        return Tuning.production()
+                .with(SyncThreshold.PREBUILD_BYTES, 400)
+                .with(SyncThreshold.PREBUILD_STEP_BYTES, 8_000)
+                .with(SyncThreshold.PREBUILD_SPARE_COMMITS, SPARE_COMMITS)
+                .with(DiskThreshold.BULK_SORT_BYTES, 16 << 10);
     }
 
     @AfterEach
@@ -151,6 +158,49 @@ class PrebuiltTablesTest extends SessionFixture {
         lab.run(30_000);
 
         assertThat(cars()).isOne();
+    }
+
+    /** Either the store or the size of the message limits each NEED to one document. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_unit_that_takes_several_requests_for_missing_bases_is_built_again_only_after_the_last(
+            boolean isLimitedByStore) {
+        Tuning tuning = isLimitedByStore
+                ? smallSteps().with(StoreThreshold.UNIT_NEEDED_DOCUMENTS, 1)
+                : smallSteps().with(SyncThreshold.LIST_BYTES, 50);
+        try (Tuning.Scope limited =
+                tuning.with(SyncThreshold.SEGMENT_BYTES, 100).install()) {
+            server = lab.peer(true);
+            device = lab.peer(false);
+            device.useFiles(new Inspection());
+            lab.start(server, List.of());
+            List<String> ids = List.of("a".repeat(30), "b".repeat(30), "c".repeat(30));
+            lab.write(server, t -> ids.forEach(id -> Lab.insert(t, "cars", id, "x", 1, "y", 1)));
+            lab.start(device, List.of(server), CARS + " WHERE `cars`.`y` = 2");
+            lab.run(2_000);
+            Lab.process(device).database().sync().stop();
+            lab.write(server, t -> {
+                ids.forEach(id -> Lab.set(t, "cars", id, "y", 2));
+                IntStream.range(0, CARS_SENT)
+                        .forEach(i -> Lab.insert(t, "cars", "id-" + i, "y", 2, "z", "z".repeat(100) + i));
+            });
+            Lab.process(device).database().sync().start();
+
+            SortedSet<Integer> needsBeforeSteps = new TreeSet<>();
+            for (int ms = 0; ms < 30_000 && cars() == 0; ms++) {
+                long lastStepUs = Lab.process(device).lastBuildStepUs();
+                int needs = Collections.frequency(lab.labels(), "NEED");
+                lab.run(1);
+                if (Lab.process(device).lastBuildStepUs() > lastStepUs) {
+                    needsBeforeSteps.add(needs);
+                }
+            }
+            lab.run(1_000);
+
+            assertThat(needsBeforeSteps).containsExactly(0, ids.size());
+            assertThat(cars()).isEqualTo(CARS_SENT + ids.size());
+            assertThat(skippedCommits()).isPositive();
+        }
     }
 
     @Test

@@ -314,7 +314,7 @@ class UnitTest {
                 .add(key("a"), Delta.digest(sender.record("a").vv()));
         unit.reception = reception(Reception.Interest.SOME);
         assertThat(store.store.head().unit(unit))
-                .isEqualTo(new Need(List.of(new Need.Document(key("a"), VersionVector.EMPTY))));
+                .isEqualTo(new Need(List.of(new Need.Document(key("a"), VersionVector.EMPTY)), 1));
     }
 
     // ---- time

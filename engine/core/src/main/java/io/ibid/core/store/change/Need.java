@@ -4,11 +4,19 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
 import java.util.List;
 
-/** The rejection of a unit, because these documents lack the writes on which its deltas build. Immutable. */
-public record Need(List<Document> documents) implements Proposal {
+/**
+ * The rejection of a unit, because some documents lack the writes on which its deltas build. Immutable.
+ *
+ * @param documents the first of those documents
+ * @param total the number of all of them
+ */
+public record Need(List<Document> documents, int total) implements Proposal {
 
     public Need {
         documents = List.copyOf(documents);
+        if (total < documents.size()) {
+            throw new AssertionError("a rejection lists " + documents.size() + " of " + total + " documents");
+        }
     }
 
     /**

@@ -81,10 +81,11 @@ final class UnitDecision {
             decideDeltas(deltas, observer);
             repeated.chains().forEach(chain -> decideTogether(chain, deltas));
             if (!needed.isEmpty()) {
-                return new Need(needed.stream()
+                List<Need.Document> first = needed.stream()
                         .limit(StoreThreshold.UNIT_NEEDED_DOCUMENTS.cap(needed.cardinality()))
                         .mapToObj(position -> need(deltas.again(position)))
-                        .toList());
+                        .toList();
+                return new Need(first, needed.cardinality());
             }
         }
         refusals.add(Refusals.Reason.SUBSCRIPTION, unwanted.cardinality());

@@ -101,10 +101,15 @@ final class Prebuilder {
         }
     }
 
-    /** Builds the tables of the flushed unit if that pays, and returns whether the unit may be committed now. */
-    boolean prepareUnit() {
+    /**
+     * Builds the tables of the flushed unit if that pays, and returns whether the unit may be committed now.
+     *
+     * @param lacksBases whether the unit is known to cause another NEED, which would discard its tables
+     */
+    boolean prepareUnit(boolean lacksBases) {
         List<Segment> segments = lanes.unit();
-        if (unit.build == null && !lanes.hasBackfillInUnit() && !paysWithoutBackfill(segments)) {
+        boolean isWorthBuilding = !lacksBases && (lanes.hasBackfillInUnit() || paysWithoutBackfill(segments));
+        if (unit.build == null && !isWorthBuilding) {
             return true;
         }
         follow();

@@ -120,6 +120,9 @@ final class UnitApplier {
     /** The size of the next NEED. */
     private int needBytes;
 
+    /** Whether the last CUT was answered by a NEED that has left out some documents with missing bases. */
+    private boolean hasUnrequestedBases;
+
     UnitApplier(
             ReceiveContext context,
             ReceiveLanes lanes,
@@ -212,7 +215,7 @@ final class UnitApplier {
 
     /** Builds the tables of a large unit. One that the writer has returned goes without, since it may again. */
     private boolean hasTables(ClosedUnit unit) {
-        return unit.phase != Phase.SEALED || unit.failures > 0 || prebuilder.prepareUnit();
+        return unit.phase != Phase.SEALED || unit.failures > 0 || prebuilder.prepareUnit(hasUnrequestedBases);
     }
 
     /** Called when changes of some remote peer were committed. They may be the versions that the unit waits for. */
@@ -329,6 +332,7 @@ final class UnitApplier {
             throw new AssertionError("an ACK would pass the resume token: " + context.session());
         }
         clearCut(unit, Phase.DURABLE);
+        hasUnrequestedBases = false;
         lanes.discardUnit();
         evictions.confirm(cut.forgetSeen());
         queries.dropRevisionsBefore(cut.revision());
@@ -354,6 +358,7 @@ final class UnitApplier {
         if (wanted.isEmpty()) {
             throw new AssertionError("the NEED for the CUT at commit " + unit.cut.commit() + " names no document");
         }
+        hasUnrequestedBases = wanted.size() < need.total();
         lanes.dropFromUnit(wanted);
         context.session().send(new Message.Need(wanted));
     }
