@@ -164,6 +164,27 @@ class UnsyncedEvictionTest extends SessionFixture {
     }
 
     @Test
+    void an_evicted_husk_stays_hidden_until_a_subscription_selects_it_although_the_deletion_is_selected() {
+        offlineWithAnOpenOrder(false);
+        lab.write(device, t -> Lab.set(t, "orders", "a", "note", "no ice"));
+        lab.write(remote, t -> Lab.delete(t, "orders", "a"));
+        goOnline();
+        assertThat(Lab.field(device, "orders", "a", "status")).isEqualTo("nothing");
+        assertThat(Lab.field(device, "orders", "a", "note")).isEqualTo("no ice");
+
+        lab.write(device, t -> Lab.evict(t, "orders", "a"));
+        lab.run(5_000);
+
+        assertThat(Lab.knows(device, "orders", "a")).isFalse();
+        assertThat(retained(device)).isOne();
+
+        lab.subscribe(device, ORDERS);
+        lab.run(5_000);
+        assertThat(Lab.field(device, "orders", "a", "status")).isEqualTo("nothing");
+        assertThat(Lab.field(device, "orders", "a", "note")).isEqualTo("no ice");
+    }
+
+    @Test
     void a_device_relays_the_deletion_of_an_evicted_order_that_its_subscription_still_selects() {
         offlineWithAnOpenOrder(false);
         SimulatedPeer behind = lab.peer(false);

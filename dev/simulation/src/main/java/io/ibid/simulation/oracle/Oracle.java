@@ -803,7 +803,8 @@ public final class Oracle {
                 Record record = has.record(entry.key());
                 if (record != null
                         && isChecked(sender, receiver, record, gets)
-                        && !record.vv().isAtMost(vv(gets, entry.key()))) {
+                        && !record.vv().isAtMost(vv(gets, entry.key()))
+                        && !isInUnselectedCopy(receiver, gets, record)) {
                     throw new Violation(
                             "I4",
                             "peer " + receiver + " has of " + name(entry.key()) + " only " + vv(gets, entry.key())
@@ -811,6 +812,18 @@ public final class Oracle {
                 }
             }
         }
+    }
+
+    /**
+     * Returns whether the peer has evicted the document, and its retained copy includes this version. Merging the version
+     * then yields the copy, which returns only if a subscription selects it.
+     */
+    private boolean isInUnselectedCopy(int peer, Published state, Record version) {
+        Record copy = state.retained().toMerge(version.key());
+        return copy != null
+                && state.record(version.key()) == null
+                && version.vv().isAtMost(copy.vv())
+                && !guarantees.wants(peer, copy, copy);
     }
 
     /**
