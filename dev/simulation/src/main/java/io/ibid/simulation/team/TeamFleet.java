@@ -92,8 +92,8 @@ final class TeamFleet implements Fleet {
         if (random.nextBoolean()) {
             device.release = Release.values()[random.nextInt(Release.values().length)];
         }
-        if (device.release == Release.CURRENT && !Ablation.WRITE_LOGGED_OUT.isOn()) {
-            device.environment.put("DITTO_LOGGED_OUT_WRITES", "FAIL");
+        if (Ablation.WRITE_LOGGED_OUT.isOn()) {
+            device.environment.put("DITTO_LOGGED_OUT_WRITES", "ALLOW");
         }
         String user = TeamSchema.USERS.get(apps.size() % TeamSchema.USERS.size());
         TeamApp app = new TeamApp(device, user, server, this, edits, random.split());

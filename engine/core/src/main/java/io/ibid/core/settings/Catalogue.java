@@ -58,7 +58,7 @@ public final class Catalogue {
     public static final Parameter<String> FORBIDDEN_WRITES =
             added("forbidden_writes", Choice.of("WARN", "FAIL"), Value.of("WARN"), AT_ONCE);
     public static final Parameter<String> LOGGED_OUT_WRITES =
-            added("logged_out_writes", Choice.of("ALLOW", "FAIL"), Value.of("ALLOW"), AT_ONCE);
+            added("logged_out_writes", Choice.of("ALLOW", "FAIL"), Value.of("FAIL"), AT_ONCE);
     public static final Parameter<Long> DOCUMENT_SIZE_SOFT_LIMIT_BYTES =
             whole("document_size_soft_limit_bytes", 1024, 262_144, AT_START);
     public static final Parameter<Long> DOCUMENT_SIZE_HARD_LIMIT_BYTES =

@@ -94,7 +94,7 @@ public enum Ablation {
     UNGATEDWRITE,
     /** A server does not undo the changes by which users grant themselves rights. */
     KEEP_SELF_GRANTS,
-    /** Apps do not forbid writes after a logout. */
+    /** Apps allow writes after a logout. */
     WRITE_LOGGED_OUT,
     /** Logins state no sets, so a device has only the rights of its credential. */
     CREDENTIAL_ONLY,

@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 final class RefusalsTest {
     private static final String FAIL = "ALTER SYSTEM SET forbidden_writes = 'FAIL'";
+    private static final String KIOSK = "ALTER SYSTEM SET logged_out_writes = 'ALLOW'";
     private static final String DENIED = "query/permission-denied";
     private static final String FIELDS = "SELECT fields FROM system:undelivered WHERE kind = 'change'";
     private static final String REFUSED = "SELECT kind FROM system:undelivered WHERE reason = 'permissionDenied'";
@@ -145,6 +146,7 @@ final class RefusalsTest {
         run("UPDATE jobs SET done = true WHERE _id = 1");
         assertThat(run(FIELDS)).isEqualTo("[{fields:{done:true}}]");
 
+        run(KIOSK);
         app.getAuth().logout();
         run("UPDATE jobs SET done = true WHERE _id = 2");
         logIn("ben", "true", "_id == 2");
@@ -153,19 +155,18 @@ final class RefusalsTest {
     }
 
     @Test
-    void writes_can_be_forbidden_between_a_logout_and_the_next_login() {
-        String lock = "ALTER SYSTEM SET logged_out_writes = 'FAIL'";
+    void writes_fail_between_a_logout_and_the_next_login() {
+        run(KIOSK);
         AtomicReference<String> seen = observe("SELECT may_write('jobs', _id) AS may FROM jobs WHERE _id = 1");
         app.getAuth().logout();
         await(seen, "[{may:true}]");
-        run(lock);
+        run("ALTER SYSTEM RESET logged_out_writes");
         await(seen, "[{may:false}]");
         logIn("ann", "true", "_id == 1");
         await(seen, "[{may:true}]");
         app.getAuth().logout();
         await(seen, "[{may:false}]");
         restart(folder);
-        run(lock);
         List.of(
                         "UPDATE jobs APPLY minutes INCREMENT BY 1",
                         "UPDATE jobs APPLY CHANGES FROM {'price': 90} TO {'price': 1} WHERE _id = 1",
@@ -180,7 +181,6 @@ final class RefusalsTest {
 
         logIn("ben", "true", "_id == 2");
         restart(folder);
-        run(lock);
         run("UPDATE jobs SET done = true WHERE _id = 1"); // forbidden_writes only warns
         app.getStore()
                 .transaction(transaction -> {
@@ -275,6 +275,7 @@ final class RefusalsTest {
 
     @Test
     void observers_of_may_write_follow_logins_and_logouts() {
+        run(KIOSK);
         List<AtomicReference<String>> seen = List.of(
                 observe("SELECT MAX(_id) AS id FROM jobs WHERE may_write('jobs', _id)"),
                 observe("SELECT _id AS id FROM jobs ORDER BY may_write('jobs', _id) DESC, _id DESC LIMIT 1"),
@@ -371,6 +372,7 @@ final class RefusalsTest {
     @Test
     void a_write_between_two_users_does_not_reveal_the_delivered_values_of_the_first() {
         write("UPDATE jobs SET note = 'private' WHERE _id = 1").join();
+        run(KIOSK);
         app.getAuth().logout();
         run("UPDATE jobs SET seen = true WHERE _id = 1");
         logIn("ben", "_id == 2", "_id == 2");
