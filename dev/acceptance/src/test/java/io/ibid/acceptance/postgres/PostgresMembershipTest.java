@@ -31,7 +31,7 @@ class PostgresMembershipTest {
     private static final String LOGIN = """
             {"authenticated": true, "userID": "7", "expirationSeconds": 36000, "permissions": {
               "sets": [{"name": "mine", "query":
-                "SELECT _id.job FROM members WHERE _id.who = cast(:user, 'integer') AND (ends IS NULL OR date_cast(ends) > clock())"}],
+                "SELECT _id.job FROM members WHERE _id.who = cast(:user, 'integer') AND (ends IS NULL OR ends > clock())"}],
               "read": {"queriesByCollection": {"orders": ["_id IN {{mine}}"]}}}}
             """;
 

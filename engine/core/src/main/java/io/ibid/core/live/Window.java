@@ -1,5 +1,9 @@
 package io.ibid.core.live;
 
+import io.ibid.core.error.IbidException;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.value.Value;
+import io.ibid.core.query.function.DateOrder;
 import io.ibid.core.query.LiveReading;
 import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.data.ResultRow;
@@ -58,6 +62,11 @@ final class Window implements KeptResult {
     private @Nullable Entry bound;
 
     private long bytes;
+
+    /** The first sort key that was a date, or MISSING. */
+    private Value firstDate = Value.MISSING;
+
+    private boolean mayMixOffsets;
 
     Window(LiveSelect select) {
         reading = select.reading();
@@ -124,6 +133,10 @@ final class Window implements KeptResult {
         }
         boolean changed = after == null ? remove(id) : put(Entry.of(id, after, reading));
         warn(reading.takeWarnings());
+        if (mayMixOffsets) {
+            // The trees are built later and by any thread, so their comparisons must not fail.
+            throw new IbidException(ErrorCode.QUERY_EVALUATION, "only a run can check the order of dates with different offsets");
+        }
         return changed;
     }
 
@@ -178,6 +191,7 @@ final class Window implements KeptResult {
      * @return whether the result has changed
      */
     boolean put(Entry entry) {
+        entry.keys().forEach(this::noteOffset);
         Entry old = byId.get(entry.id());
         if (whole) {
             return putInWhole(old, entry);
@@ -195,6 +209,13 @@ final class Window implements KeptResult {
         long rank = rank(entry);
         trim();
         return isSeen(rank, oldRank);
+    }
+
+    private void noteOffset(Value key) {
+        if (firstDate instanceof Value.Missing && DateOrder.mayBeZoned(key)) {
+            firstDate = key;
+        }
+        mayMixOffsets |= DateOrder.mayDifferInOffset(firstDate, key);
     }
 
     private boolean putInWhole(@Nullable Entry old, Entry entry) {

@@ -4,6 +4,7 @@ import static io.ibid.core.membership.Placeholders.invalid;
 
 import com.google.re2j.Pattern;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.ColumnQuery;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.value.Value;
 import java.util.LinkedHashMap;
@@ -19,7 +20,7 @@ import java.util.Map;
 record SetDefinition(String name, String query, boolean flattens) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
     static final String USER = "user";
-    static final String NOW = "now";
+    static final String NOW = ColumnQuery.LOGIN_TIME;
 
     /** Checks the form of the list and the names, but not the queries. */
     static List<SetDefinition> parseAll(Value sets) {

@@ -6,6 +6,7 @@ import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.data.Navigation;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Sizes;
+import io.ibid.core.query.function.DateOrder;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Trees;
@@ -23,6 +24,9 @@ final class SetQuery {
 
     /** A document with a larger time is polled, so that no reference holds a large value. */
     private static final int TIME_BYTES = 256;
+
+    private static final Value WITHOUT_ZONE =
+            Value.of("its date has no time zone, so it does not compare with the clock; use date_cast with a format");
 
     /** A test whose outcome can change although the document does not. */
     sealed interface Dependency {}
@@ -152,6 +156,11 @@ final class SetQuery {
                 Value key = bound.evaluate(on.key, row);
                 needsPolling |= Sizes.of(key) > TIME_BYTES;
                 tested = needsPolling ? Value.MISSING : key;
+                if (DateOrder.isZoned(tested)) {
+                    references.add(new SetReference(role, DateOrder.instantOf(tested), row.documentId()));
+                } else if (key instanceof Value.Text && DateOrder.lacksZoneFor(bound.evaluate(on.bound, row), key)) {
+                    references.add(new SetReference(SetReference.SKIPPED, WITHOUT_ZONE, row.documentId()));
+                }
             }
             if (!Truth.isAbsent(tested)) {
                 references.add(new SetReference(role, tested, row.documentId()));

@@ -5,6 +5,7 @@ import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.StructRow;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.function.DateOrder;
 import io.ibid.core.store.image.FirstArrivalTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -189,6 +190,13 @@ final class SetUpdate {
     private void followTime(int role, SetQuery.OnTime on) {
         Value from = base.bound().evaluate(on.bound(), NO_DOCUMENT);
         Value to = bound.evaluate(on.bound(), NO_DOCUMENT);
+        testBetween(role, from, to);
+        if (DateOrder.isZoned(from) || DateOrder.isZoned(to)) {
+            testBetween(role, DateOrder.instantOf(from), DateOrder.instantOf(to));
+        }
+    }
+
+    private void testBetween(int role, Value from, Value to) {
         int order = ValueOrder.compare(from, to);
         if (!from.getClass().equals(to.getClass())) {
             testAll(base.references().ofRole(role));

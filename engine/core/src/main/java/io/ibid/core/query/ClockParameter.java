@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import io.ibid.core.query.expression.ClockTimes;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.Value;
@@ -35,7 +36,17 @@ record ClockParameter(String name) {
                         && parameter.name().equals(name));
     }
 
-    /** Replaces each test of the time by the constant that favours this outcome of the condition. */
+    /** Returns the times that derive from the clock, or from the time of the login. */
+    ClockTimes times() {
+        return new ClockTimes(List.of(name, ColumnQuery.LOGIN_TIME));
+    }
+
+    /** Returns whether the expression reads the clock, or the time of the login. */
+    boolean readsAnyTime(Expression expression) {
+        return isIn(expression) || new ClockParameter(ColumnQuery.LOGIN_TIME).isIn(expression);
+    }
+
+    /** Replaces each test of a time by the constant that favours this outcome of the condition. */
     Expression assume(Expression condition, boolean outcome) {
         if (condition instanceof Expression.And || condition instanceof Expression.Or) {
             return Trees.mapChildren(condition, operand -> assume(operand, outcome));
@@ -43,6 +54,6 @@ record ClockParameter(String name) {
         if (condition instanceof Expression.Not) {
             return Trees.mapChildren(condition, operand -> assume(operand, !outcome));
         }
-        return isIn(condition) ? new Expression.Literal(condition.at(), Value.of(outcome)) : condition;
+        return readsAnyTime(condition) ? new Expression.Literal(condition.at(), Value.of(outcome)) : condition;
     }
 }

@@ -45,6 +45,9 @@ import java.util.function.Function;
  * evaluated alone and within the limits of a subscription, so no document's content can make the query fail. Immutable.
  */
 public final class ColumnQuery implements RowFilter {
+    /** The parameter whose argument is the time of the login. */
+    public static final String LOGIN_TIME = "now";
+
     private static final int STEPS_PER_DOCUMENT = 16;
 
     /** A lookup offers the planner no test of a larger set, whose planning would cost more than it saves. */
@@ -65,12 +68,12 @@ public final class ColumnQuery implements RowFilter {
         private final ConditionFilter filter;
         private final FieldUse read;
 
-        private Operand(Expression written, Term term, String text, Value.Struct arguments) {
+        private Operand(Expression written, Term term, String text, Value.Struct arguments, ClockParameter clock) {
             this.written = written;
             this.bound = new Preparation(text, StatementOptions.FLEXIBLE)
                     .binder(List.of(term))
                     .bind(written, "a set");
-            this.filter = compile(bound, text, arguments);
+            this.filter = compile(bound, text, arguments, clock);
             this.read = FieldUse.of(0, List.of(Binder.resolveKeys(bound, text, arguments)));
         }
 
@@ -126,14 +129,15 @@ public final class ColumnQuery implements RowFilter {
         // A subscription rejects the functions whose results can change without a change of the document.
         SubscriptionQuery.prepare("SELECT *" + fromWhere(term, whole), StatementOptions.FLEXIBLE, arguments);
 
-        Function<Expression, Operand> operand = written -> new Operand(written, term, text, arguments);
+        Function<Expression, Operand> operand = written -> new Operand(written, term, text, arguments, clock);
         List<SortKey> order = new ArrayList<>();
         for (Command.OrderTerm sorted : select.range().order()) {
             order.add(new SortKey(operand.apply(all.get(2 + order.size())), sorted.descending()));
         }
         Operand condition = operand.apply(all.getFirst());
-        Operand timeless =
-                clock.isIn(condition.written) ? operand.apply(clock.assume(condition.written, true)) : condition;
+        Operand timeless = clock.readsAnyTime(condition.written)
+                ? operand.apply(clock.assume(condition.written, true))
+                : condition;
         this.compiled = new CompiledColumn(
                 text, term, clock, clock.isIn(whole), condition, timeless, operand.apply(all.get(1)), order, read);
         this.sets = new TreeMap<>();
@@ -224,7 +228,8 @@ public final class ColumnQuery implements RowFilter {
      * Also tries each call with empty strings for the document's values. A call that fails even then, as with an invalid
      * pattern, would fail for every document, and that must not look like an empty result.
      */
-    private static ConditionFilter compile(Expression bound, String text, Value.Struct arguments) {
+    private static ConditionFilter compile(
+            Expression bound, String text, Value.Struct arguments, ClockParameter clock) {
         Expression blank = new Expression.Literal(0, Value.of(""));
         Trees.any(bound, node -> {
             if (node instanceof Expression.Call || node instanceof Expression.Match) {
@@ -233,7 +238,7 @@ public final class ColumnQuery implements RowFilter {
             }
             return false;
         });
-        return new ConditionFilter(bound, text, arguments);
+        return new ConditionFilter(bound, text, arguments, clock.times());
     }
 
     private static IbidException unsupported(String cause) {
@@ -260,7 +265,7 @@ public final class ColumnQuery implements RowFilter {
 
     /** Compiles a part of {@link #where} that stands outside of all loops. */
     public Operand operand(Expression part) {
-        return new Operand(part, compiled.term, compiled.text, arguments);
+        return new Operand(part, compiled.term, compiled.text, arguments, compiled.clock);
     }
 
     /** Returns the sets that a part of {@link #where} names. */

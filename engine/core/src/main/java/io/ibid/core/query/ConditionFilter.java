@@ -4,10 +4,10 @@ import static io.ibid.core.error.ErrorCode.QUERY_PARAMETER;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Row;
+import io.ibid.core.query.expression.ClockTimes;
 import io.ibid.core.query.expression.Compiler;
 import io.ibid.core.query.expression.Evaluator;
 import io.ibid.core.query.expression.Scope;
-import io.ibid.core.query.expression.Warnings;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.Value;
@@ -28,7 +28,11 @@ final class ConditionFilter implements RowFilter {
 
     /** Compiles the condition and binds its arguments, all of which must be present. */
     ConditionFilter(Expression bound, String text, Value.Struct arguments) {
-        Compiler compiler = new Compiler(text, new Warnings());
+        this(bound, text, arguments, ClockTimes.CALLED);
+    }
+
+    ConditionFilter(Expression bound, String text, Value.Struct arguments, ClockTimes times) {
+        Compiler compiler = Compiler.forFilter(text, times);
         condition = compiler.compile(bound);
         layout = compiler.layout(1);
         caches = new Object[layout.caches()];

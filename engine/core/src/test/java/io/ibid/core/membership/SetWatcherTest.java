@@ -133,6 +133,48 @@ final class SetWatcherTest {
         }
     }
 
+    /** The clock begins at 00:16:40 UTC. Each share ends a minute later, and the first has ended already. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ends > clock()", "ends > clock('')", "NOT clock('', '+09:00') >= ends"})
+    void a_share_ends_at_its_time_in_any_offset(String condition) {
+        try (WatchedStore store = new WatchedStore()) {
+            store.execute("""
+                    INSERT INTO members DOCUMENTS
+                      ({'job': 1, 'ends': '1970-01-01T02:16:00+02:00'}), ({'job': 2, 'ends': '1969-12-31T19:17:00-05:00'}),
+                      ({'job': 3, 'ends': '1970-01-01T00:18:00.000Z'}), ({'job': 4, 'ends': 1140000})""");
+            store.index("members", Path.of("ends"));
+            Watching ann = store.new Watching(
+                    store.login(template("_id IN {{a}}", "SELECT job FROM members WHERE " + condition), "ann"));
+            for (int running = 3; running >= 0; running--) {
+                store.settle();
+                assertThat(ann.sets().full().members().of("a").size()).isEqualTo(running);
+                store.passTime(60_000);
+            }
+        }
+    }
+
+    @Test
+    void the_time_of_the_login_compares_by_time() {
+        try (WatchedStore store = new WatchedStore()) {
+            store.execute("""
+                    INSERT INTO members DOCUMENTS
+                      ({'job': 1, 'ends': '1970-01-01T01:00:00+02:00'}), ({'job': 2, 'ends': '1969-12-31T20:00:00-05:00'})""");
+            store.index("members", Path.of("ends"));
+            Membership ann = store.login(template("_id IN {{a}}", "SELECT job FROM members WHERE ends > :now"), "ann");
+            assertThat(store.sets(ann).full().members().of("a").values()).containsExactly(Value.of(2));
+        }
+    }
+
+    @Test
+    void a_set_reports_an_end_without_a_zone() {
+        try (WatchedStore store = new WatchedStore()) {
+            store.execute("INSERT INTO members DOCUMENTS ({'job': 1, 'ends': '2028-04-12'})");
+            Membership ann = store.login(template("_id IN {{a}}", "SELECT job FROM members WHERE ends > clock()"), "ann");
+            assertThat(store.sets(ann).full().members().of("a").size()).isZero();
+            assertThat(store.sets(ann).sets().toString()).contains("has no time zone");
+        }
+    }
+
     private static void compareWithStatements(WatchedStore store, String query, Random random) {
         PermissionsTemplate template =
                 template("_id IN {{b}}", "FLAT SELECT [job] FROM staff WHERE who = :user", query);

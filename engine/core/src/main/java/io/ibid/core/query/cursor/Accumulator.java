@@ -4,6 +4,7 @@ import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Arithmetic;
 import io.ibid.core.query.function.Comparison;
+import io.ibid.core.query.function.DateOrder;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.syntax.Expression.AggregateKind;
@@ -109,7 +110,7 @@ interface Accumulator {
             if (Truth.isAbsent(value)) {
                 return;
             }
-            int order = Truth.isMissing(extreme) ? 1 : ValueOrder.compare(value, extreme) * sign;
+            int order = Truth.isMissing(extreme) ? 1 : DateOrder.compare(value, extreme) * sign;
             if (order > 0) {
                 extreme = value;
                 long more = Sizes.of(value) - bytes;
@@ -150,7 +151,7 @@ interface Accumulator {
             if (values.isEmpty()) {
                 return Value.MISSING;
             }
-            values.sort(ValueOrder.TOTAL);
+            values.sort(DateOrder::compare);
             int half = values.size() / 2;
             return values.size() % 2 == 1
                     ? shown(half)

@@ -3,6 +3,7 @@ package io.ibid.core.query.cursor;
 import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Comparison;
+import io.ibid.core.query.function.DateOrder;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.value.Cbor;
@@ -89,7 +90,7 @@ final class ArrayAccumulator implements Accumulator {
 
     private int compareKeys(Value[] a, Value[] b) {
         for (int i = 0; i < a.length; i++) {
-            int sign = ValueOrder.compare(a[i], b[i]);
+            int sign = DateOrder.compare(a[i], b[i]);
             if (sign != 0) {
                 return order.get(i).descending() ? -sign : sign;
             }

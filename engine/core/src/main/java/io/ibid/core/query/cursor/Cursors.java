@@ -69,7 +69,7 @@ public final class Cursors {
                 && scope.limits.peer().isApplication()) {
             undeliveredExtension = source.ownFields(scope.limits.peer().userId());
         }
-        return open(plan);
+        return DateOrderCursor.over(open(plan), plan, selection.sortKeys(), scope);
     }
 
     /** Lets scans return the documents that violate their schema, so that a mutation can repair or remove them. */

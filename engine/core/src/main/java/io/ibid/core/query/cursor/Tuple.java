@@ -4,6 +4,7 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.expression.Scope;
+import io.ibid.core.query.function.DateOrder;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
@@ -60,7 +61,7 @@ record Tuple(
     /** Compares by the sort keys. Ties between documents are ordered by id, and other ties by arrival. */
     int compareTo(Tuple other, List<Plan.SortKey> sortKeys) {
         for (int i = 0; i < keys.length; i++) {
-            int order = ValueOrder.compare(keys[i], other.keys[i]);
+            int order = DateOrder.compare(keys[i], other.keys[i]);
             if (order != 0) {
                 return sortKeys.get(i).descending() ? -order : order;
             }

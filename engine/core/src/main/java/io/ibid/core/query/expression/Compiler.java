@@ -45,12 +45,22 @@ public final class Compiler {
     private int variables;
     private int caches;
 
+    /** Returns a compiler for a statement. */
     public Compiler(String text, Warnings warnings) {
+        this(text, warnings, ClockTimes.CALLED, Comparisons.OF_STATEMENTS);
+    }
+
+    /** Returns a compiler for a condition that selects documents in the background, where nobody would see an error. */
+    public static Compiler forFilter(String text, ClockTimes times) {
+        return new Compiler(text, new Warnings(), times, Comparisons.OF_FILTERS);
+    }
+
+    private Compiler(String text, Warnings warnings, ClockTimes times, Comparisons comparisons) {
         this.text = text;
         this.warnings = warnings;
         constants = newConstants();
         calls = new CallCompiler(this);
-        operators = new OperatorCompiler(this, calls);
+        operators = new OperatorCompiler(this, calls, times, comparisons);
         loops = new LoopCompiler(this);
     }
 

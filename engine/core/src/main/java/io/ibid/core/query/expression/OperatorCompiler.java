@@ -4,6 +4,7 @@ import io.ibid.core.query.data.Row;
 import io.ibid.core.query.function.Arithmetic;
 import io.ibid.core.query.function.Casts;
 import io.ibid.core.query.function.Comparison;
+import io.ibid.core.query.function.DateOrder;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.value.MerkleSet;
@@ -16,8 +17,12 @@ import java.util.List;
 public final class OperatorCompiler {
     private final Compiler compiler;
     private final CallCompiler calls;
+    private final ClockTimes times;
+    private final Comparisons comparisons;
 
-    OperatorCompiler(Compiler compiler, CallCompiler calls) {
+    OperatorCompiler(Compiler compiler, CallCompiler calls, ClockTimes times, Comparisons comparisons) {
+        this.times = times;
+        this.comparisons = comparisons;
         this.compiler = compiler;
         this.calls = calls;
     }
@@ -25,24 +30,28 @@ public final class OperatorCompiler {
     Evaluator operation(Expression.Operation operation) {
         Evaluator a = compiler.compile(operation.left());
         Evaluator b = compiler.compile(operation.right());
-        Evaluator value = operation(operation, a, b);
+        boolean meetsClock = times.includes(operation.left()) || times.includes(operation.right());
+        Evaluator value = operation(operation, a, b, meetsClock);
         return operation.operator().isComparison()
+                        && !meetsClock
                         && operation.left() instanceof Expression.Field field
                         && !field.path().key(0).equals("_id")
                 ? new FieldComparison(field.term(), field.path(), operation.operator(), b, value)
                 : value;
     }
 
-    private Evaluator operation(Expression.Operation operation, Evaluator a, Evaluator b) {
+    private Evaluator operation(Expression.Operation operation, Evaluator a, Evaluator b, boolean meetsClock) {
+        Comparisons compared = meetsClock ? Comparisons.WITH_CLOCK : comparisons;
         return switch (operation.operator()) {
-            case EQUAL -> scope -> Comparison.equal(a.evaluate(scope), b.evaluate(scope));
-            case NOT_EQUAL -> scope -> Truth.not(Comparison.equal(a.evaluate(scope), b.evaluate(scope)));
-            case LESS -> scope -> Comparison.less(a.evaluate(scope), b.evaluate(scope));
-            case LESS_EQUAL -> scope -> Comparison.lessOrEqual(a.evaluate(scope), b.evaluate(scope));
-            case GREATER -> scope -> Comparison.less(b.evaluate(scope), a.evaluate(scope));
-            case GREATER_EQUAL -> scope -> Comparison.lessOrEqual(b.evaluate(scope), a.evaluate(scope));
-            case ADD -> arithmetic(a, b, Arithmetic::add);
-            case SUBTRACT -> arithmetic(a, b, Arithmetic::subtract);
+            case EQUAL -> scope -> compared.equal(a.evaluate(scope), b.evaluate(scope));
+            case NOT_EQUAL -> scope -> Truth.not(compared.equal(a.evaluate(scope), b.evaluate(scope)));
+            case LESS -> scope -> compared.less(a.evaluate(scope), b.evaluate(scope));
+            case LESS_EQUAL -> scope -> compared.lessOrEqual(a.evaluate(scope), b.evaluate(scope));
+            case GREATER -> scope -> compared.less(b.evaluate(scope), a.evaluate(scope));
+            case GREATER_EQUAL -> scope -> compared.lessOrEqual(b.evaluate(scope), a.evaluate(scope));
+            case ADD -> arithmetic(a, b, meetsClock ? withoutDateText(Arithmetic::add) : Arithmetic::add);
+            case SUBTRACT ->
+                arithmetic(a, b, meetsClock ? withoutDateText(Arithmetic::subtract) : Arithmetic::subtract);
             case MULTIPLY -> arithmetic(a, b, Arithmetic::multiply);
             case DIVIDE -> arithmetic(a, b, Arithmetic::divide);
             case REMAINDER -> arithmetic(a, b, Arithmetic::remainder);
@@ -63,7 +72,14 @@ public final class OperatorCompiler {
         @Override
         public boolean holds(Scope scope) {
             Row row = scope.rows[term];
-            int order = row == null ? Comparison.NONE : row.compare(path, right.evaluate(scope), scope);
+            if (row == null) {
+                return false;
+            }
+            Value bound = right.evaluate(scope);
+            if (DateOrder.mayBeZoned(bound)) {
+                return value.holds(scope);
+            }
+            int order = row.compare(path, bound, scope);
             return order != Comparison.NONE
                     && switch (operator) {
                         case EQUAL -> order == 0;
@@ -79,6 +95,14 @@ public final class OperatorCompiler {
 
     private interface BinaryOperation {
         Value apply(Value a, Value b);
+    }
+
+    private static BinaryOperation withoutDateText(BinaryOperation operation) {
+        return (a, b) -> {
+            DateOrder.requireNoText(a);
+            DateOrder.requireNoText(b);
+            return operation.apply(a, b);
+        };
     }
 
     private static Evaluator arithmetic(Evaluator a, Evaluator b, BinaryOperation operation) {
@@ -155,10 +179,13 @@ public final class OperatorCompiler {
         Evaluator operand = compiler.compile(between.operand());
         Evaluator low = compiler.compile(between.low());
         Evaluator high = compiler.compile(between.high());
+        Comparisons compared = times.includesAny(List.of(between.operand(), between.low(), between.high()))
+                ? Comparisons.WITH_CLOCK
+                : comparisons;
         return scope -> {
             Value x = operand.evaluate(scope);
             return Truth.and(
-                    Comparison.lessOrEqual(low.evaluate(scope), x), Comparison.lessOrEqual(x, high.evaluate(scope)));
+                    compared.lessOrEqual(low.evaluate(scope), x), compared.lessOrEqual(x, high.evaluate(scope)));
         };
     }
 

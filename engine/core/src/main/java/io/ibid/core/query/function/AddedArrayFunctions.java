@@ -47,7 +47,7 @@ final class AddedArrayFunctions {
                     return new Value.Array(list);
                 }),
                 ofOne("array_sort", (list, a, budget) -> {
-                    list.sort(ValueOrder.TOTAL);
+                    list.sort(DateOrder::compare);
                     return new Value.Array(list);
                 }),
                 ofOne("array_count", (list, a, budget) -> Value.of(list.size() - count(list, true))),
@@ -278,7 +278,7 @@ final class AddedArrayFunctions {
         Value best = Value.NULL;
         for (Value value : values) {
             boolean known = !Truth.isNull(value) && !Truth.isMissing(value);
-            if (known && (Truth.isNull(best) || Integer.signum(ValueOrder.compare(value, best)) == sign)) {
+            if (known && (Truth.isNull(best) || Integer.signum(DateOrder.compare(value, best)) == sign)) {
                 best = value;
             }
         }

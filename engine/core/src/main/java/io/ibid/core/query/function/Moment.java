@@ -39,6 +39,10 @@ record Moment(ZonedDateTime time, boolean text) {
                 : new Moment(Instant.ofEpochMilli(epochMs).atZone(ZoneOffset.UTC), false);
     }
 
+    long epochMs() {
+        return time.toInstant().toEpochMilli();
+    }
+
     static boolean isInRange(ZonedDateTime time) {
         return time.getYear() >= 1 && time.getYear() <= 9999;
     }

@@ -1,8 +1,10 @@
 package io.ibid.core.query.plan;
 
 import io.ibid.core.query.data.Span;
+import io.ibid.core.query.expression.ClockTimes;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
+import io.ibid.core.query.function.DateOrder;
 import io.ibid.core.query.function.LikePattern;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.value.Path;
@@ -114,12 +116,60 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
                         ? listed(values, inListMax)
                         : Ranges.NONE;
             case BETWEEN, NOT_BETWEEN ->
-                between(operands.get(0).evaluate(scope), operands.get(1).evaluate(scope));
+                ordered(operands.get(0).evaluate(scope), operands.get(1).evaluate(scope));
             case FROM, UP_TO -> acrossTypes(operands.getFirst().evaluate(scope));
             case LIKE -> like(operands.get(0).evaluate(scope), operands.get(1).evaluate(scope));
-            case EQUAL, NOT_EQUAL, LESS, LESS_EQUAL, GREATER, GREATER_EQUAL ->
-                compared(operands.getFirst().evaluate(scope));
+            case EQUAL, NOT_EQUAL, LESS, LESS_EQUAL, GREATER, GREATER_EQUAL -> {
+                Value value = operands.getFirst().evaluate(scope);
+                yield ordered(value, value);
+            }
         };
+    }
+
+    /**
+     * Returns the ranges of a comparison or of BETWEEN. The row of a date must still be tested, by the rules of
+     * {@link DateOrder}. Only a bound that is the clock or has an offset pays for the dates that lie beyond its text.
+     */
+    private Ranges ordered(Value low, Value high) {
+        Ranges plain = byTotalOrder(low, high);
+        if (meetsClock()) {
+            return Ranges.union(List.of(
+                    plain,
+                    byTotalOrder(DateOrder.instantOf(low), DateOrder.instantOf(high)),
+                    byTotalOrder(low, DateOrder.instantOf(high)),
+                    byTotalOrder(DateOrder.instantOf(low), high),
+                    datesNear(low, high)));
+        }
+        if (kind == Kind.EQUAL || kind == Kind.NOT_EQUAL || !(DateOrder.isZoned(low) || DateOrder.isZoned(high))) {
+            return plain;
+        }
+        return DateOrder.isOutsideUtc(low) || DateOrder.isOutsideUtc(high)
+                ? plain.unite(datesNear(low, high))
+                : plain.inexact();
+    }
+
+    private boolean meetsClock() {
+        for (Compiled operand : operands) {
+            if (ClockTimes.CALLED.includes(operand.expression())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Ranges byTotalOrder(Value low, Value high) {
+        return kind == Kind.BETWEEN || kind == Kind.NOT_BETWEEN ? between(low, high) : compared(low);
+    }
+
+    /** Returns the strings among which are all dates whose time passes the test. */
+    private Ranges datesNear(Value low, Value high) {
+        boolean isBetween = kind == Kind.EQUAL || kind == Kind.BETWEEN;
+        boolean hasLow = isBetween || kind == Kind.GREATER || kind == Kind.GREATER_EQUAL;
+        boolean hasHigh = isBetween || kind == Kind.LESS || kind == Kind.LESS_EQUAL;
+        return Ranges.of(
+                        new Span.Bound(hasLow ? DateOrder.textBefore(low) : DateOrder.BEFORE_ALL, true),
+                        new Span.Bound(hasHigh ? DateOrder.textAfter(high) : DateOrder.AFTER_ALL, false))
+                .inexact();
     }
 
     /**
