@@ -1,9 +1,7 @@
 package io.ibid.core.live;
 
-import io.ibid.core.error.IbidException;
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.value.Value;
-import io.ibid.core.query.function.DateOrder;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.query.LiveReading;
 import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.data.ResultRow;
@@ -11,8 +9,10 @@ import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.execution.Result;
+import io.ibid.core.query.function.DateOrder;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -135,7 +135,8 @@ final class Window implements KeptResult {
         warn(reading.takeWarnings());
         if (mayMixOffsets) {
             // The trees are built later and by any thread, so their comparisons must not fail.
-            throw new IbidException(ErrorCode.QUERY_EVALUATION, "only a run can check the order of dates with different offsets");
+            throw new IbidException(
+                    ErrorCode.QUERY_EVALUATION, "only a run can check the order of dates with different offsets");
         }
         return changed;
     }

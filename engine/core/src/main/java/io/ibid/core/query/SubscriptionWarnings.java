@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.preparation.Preparation;
@@ -10,7 +11,7 @@ import io.ibid.core.query.syntax.Trees;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the likely mistakes that a schema reveals in a subscription. They only warn, because a schema never affects sync. */
+/** Finds the likely mistakes that a schema reveals in a subscription. Only a condition that cannot work fails, because a schema never affects sync. */
 final class SubscriptionWarnings {
     private SubscriptionWarnings() {}
 
@@ -25,19 +26,29 @@ final class SubscriptionWarnings {
         preparation.warnings().list().forEach(warning -> warnings.add(warning.description()));
         if (select.where() != null) {
             try {
-                addLists(preparation.binder(List.of(term)).bind(select.where(), "WHERE"), term, warnings);
+                preparation.binder(List.of(term)).bind(select.where(), "WHERE");
             } catch (QueryException undeclared) {
                 warnings.add(undeclared.bareText());
             }
+            Preparation stored = new Preparation(text, StatementOptions.FLEXIBLE);
+            rejectLists(stored.binder(List.of(stored.firstTerm(select))).bind(select.where(), "WHERE"), term, text);
         }
         return warnings;
     }
 
-    private static void addLists(Expression node, Term term, List<String> warnings) {
-        if (node instanceof Expression.Field field && term.typing().isList(field.path())) {
-            warnings.add("a subscription sees the LIST " + field.path()
-                    + " as its stored map, and not as an array; select the documents by another field");
+    /** A subscription may ask whether a list is there, which its stored map answers as well. */
+    private static void rejectLists(Expression node, Term term, String text) {
+        if (node instanceof Expression.IsMissing test && test.operand() instanceof Expression.Field) {
+            return;
         }
-        Trees.forEachChild(node, child -> addLists(child, term, warnings));
+        if (node instanceof Expression.Field field && term.typing().isList(field.path())) {
+            throw QueryException.at(
+                    ErrorCode.QUERY_UNSUPPORTED,
+                    "a subscription sees the LIST " + field.path()
+                            + " as its stored map, and not as an array; select the documents by another field",
+                    text,
+                    field.at());
+        }
+        Trees.forEachChild(node, child -> rejectLists(child, term, text));
     }
 }

@@ -143,8 +143,8 @@ final class SetWatcherTest {
                       ({'job': 1, 'ends': '1970-01-01T02:16:00+02:00'}), ({'job': 2, 'ends': '1969-12-31T19:17:00-05:00'}),
                       ({'job': 3, 'ends': '1970-01-01T00:18:00.000Z'}), ({'job': 4, 'ends': 1140000})""");
             store.index("members", Path.of("ends"));
-            Watching ann = store.new Watching(
-                    store.login(template("_id IN {{a}}", "SELECT job FROM members WHERE " + condition), "ann"));
+            Watching ann = store
+            .new Watching(store.login(template("_id IN {{a}}", "SELECT job FROM members WHERE " + condition), "ann"));
             for (int running = 3; running >= 0; running--) {
                 store.settle();
                 assertThat(ann.sets().full().members().of("a").size()).isEqualTo(running);
@@ -169,7 +169,8 @@ final class SetWatcherTest {
     void a_set_reports_an_end_without_a_zone() {
         try (WatchedStore store = new WatchedStore()) {
             store.execute("INSERT INTO members DOCUMENTS ({'job': 1, 'ends': '2028-04-12'})");
-            Membership ann = store.login(template("_id IN {{a}}", "SELECT job FROM members WHERE ends > clock()"), "ann");
+            Membership ann =
+                    store.login(template("_id IN {{a}}", "SELECT job FROM members WHERE ends > clock()"), "ann");
             assertThat(store.sets(ann).full().members().of("a").size()).isZero();
             assertThat(store.sets(ann).sets().toString()).contains("has no time zone");
         }

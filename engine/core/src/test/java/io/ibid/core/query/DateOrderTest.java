@@ -50,7 +50,8 @@ class DateOrderTest {
             at >= clock('YYYY-MM-DD') AND is_string(at)         | 136
             """)
     void the_clock_compares_by_time(String condition, String expected) {
-        Dql dql = indexed(condition.contains("YYYY") ? AROUND_THE_CLOCK.replaceAll("\\d{13}", "null") : AROUND_THE_CLOCK);
+        Dql dql =
+                indexed(condition.contains("YYYY") ? AROUND_THE_CLOCK.replaceAll("\\d{13}", "null") : AROUND_THE_CLOCK);
         assertThat(ids(dql, "t USE INDEX ''", condition)).isEqualTo(expected);
         assertThat(ids(dql, "t USE INDEX 'by_at'", condition)).isEqualTo(expected);
     }

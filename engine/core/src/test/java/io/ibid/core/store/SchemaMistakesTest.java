@@ -108,7 +108,6 @@ final class SchemaMistakesTest {
     @CsvSource(delimiter = '|', textBlock = """
             c WHERE ntoe = 1                 | did you mean note?
             cc                               | the collection cc is not declared
-            c WHERE array_contains(items, 1) | sees the LIST items as its stored map
             """)
     void a_subscription_warns_and_stays_the_same(String from, String warning) {
         StatementOptions declared = new ListPeer(1, "LIST").options;
@@ -117,6 +116,15 @@ final class SchemaMistakesTest {
         assertThat(query.canonicalText())
                 .isEqualTo(subscription(from, StatementOptions.FLEXIBLE).canonicalText());
         assertThat(subscription("c WHERE note = 'x'", declared).warnings()).isEmpty();
+    }
+
+    @Test
+    void a_subscription_may_ask_only_whether_a_list_is_there() {
+        StatementOptions declared = new ListPeer(1, "LIST").options;
+        assertThatThrownBy(() -> subscription("c WHERE ntoe = 1 OR array_contains(items, 1)", declared))
+                .hasMessageContaining("sees the LIST items as its stored map");
+        assertThat(subscription("c WHERE items IS NOT MISSING", declared).warnings())
+                .isEmpty();
     }
 
     private static SubscriptionQuery subscription(String from, StatementOptions options) {
