@@ -50,13 +50,16 @@ public final class Command {
     }
 
     /**
-     * Returns a command for the tests' Java, with these options and with the tests' permissions for native code, which
+     * Returns a command for the tests' Java, with these options, the loop's assertions, and the tests' permissions for native code, which
      * differ between JDKs.
      */
     public static Command java(String... options) {
         Stream<String> permissions = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(flag -> flag.startsWith("--"));
-        return of(JDK.resolve("bin/java")).arguments(permissions.toArray()).arguments((Object[]) options);
+        return of(JDK.resolve("bin/java"))
+                .arguments(permissions.toArray())
+                .arguments("-ea:io.ibid.peer...")
+                .arguments((Object[]) options);
     }
 
     /** Runs a main class on the class path of the tests. */

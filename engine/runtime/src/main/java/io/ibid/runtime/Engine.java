@@ -5,6 +5,7 @@ import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
@@ -48,7 +49,7 @@ import org.slf4j.Logger;
  * {@link EngineHost} supplies the effects. Java uses the parts directly, and every other language uses them through
  * {@code io.ibid.runtime.calls}.
  *
- * <p>The host constructs the engine before its loop runs, and then runs {@link #start} on the loop. Any thread may call
+ * <p>The host runs no task until it has constructed the engine, and then runs {@link #start} on the loop. Any thread may call
  * the getters; each part states its own confinement.
  */
 public final class Engine {
@@ -83,12 +84,7 @@ public final class Engine {
         this.loop = host.loop();
         Env effects = host.env();
         this.gate = new ConnectionGate(effects.links(), effects.timers(), loop);
-        this.env = effects.with(
-                gate,
-                (delayMs, task) -> effects.timers().after(delayMs, () -> {
-                    timerListeners.forEach(Runnable::run);
-                    task.run();
-                }));
+        this.env = effects.with(gate, new ListenedTimers(effects.timers()));
         DatabaseConfig config = host.config();
         this.isServer = config.sync().isServer();
         this.database = new Database(env, config);
@@ -130,6 +126,7 @@ public final class Engine {
 
     /** Starts the background work. Loop only. */
     public void start() {
+        database.assertOnLoop();
         database.indexing().resume();
         database.remoteQueries()
                 .setHandler(new RemoteQueryRunner(runner, host::procedures, loop, host.observerExecutor()));
@@ -248,6 +245,7 @@ public final class Engine {
      * of the loop is unknown, so the database rejects all further writes. Loop only.
      */
     public void onTaskFailed(Throwable cause) {
+        database.assertOnLoop();
         if (!database.readFailures().recoverFrom(cause)) {
             LOG.error("A broken invariant stops the database {}", database.databaseId(), cause);
             database.writer().makeReadOnly(cause);
@@ -259,8 +257,31 @@ public final class Engine {
      * {@link #database}. Loop only.
      */
     public void stop() {
+        database.assertOnLoop();
         database.indexing().stop();
         database.liveQueries().stop();
         attachments.stop();
+    }
+
+    /** Runs the {@link #timerListeners} before each timer's task. */
+    private final class ListenedTimers implements Timers {
+        private final Timers timers;
+
+        ListenedTimers(Timers timers) {
+            this.timers = timers;
+        }
+
+        @Override
+        public Timer after(long delayMs, Runnable task) {
+            return timers.after(delayMs, () -> {
+                timerListeners.forEach(Runnable::run);
+                task.run();
+            });
+        }
+
+        @Override
+        public void assertOnLoop() {
+            timers.assertOnLoop();
+        }
     }
 }

@@ -183,6 +183,7 @@ public final class Attachments implements SideChannel {
 
     /** Marks all blobs as undelivered, unless that is recorded as done for this server's store. Loop only. */
     public void auditFor(StoreId server) {
+        env.timers().assertOnLoop();
         delivery.auditFor(server);
     }
 

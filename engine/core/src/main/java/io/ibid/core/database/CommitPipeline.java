@@ -180,13 +180,26 @@ final class CommitPipeline {
         }
         for (int i = 0; i < group.size(); i++) { // an iterator would need memory
             Entry entry = group.get(i);
-            if (entry.commit != null) {
-                publisher.publish(entry.commit);
+            int unfinished = i;
+            try {
+                publish(entry);
+                unfinished++;
+                finish(entry, entry.decided);
+            } catch (RuntimeException | AssertionError broken) {
+                // The host stops the database, and no later task would answer these writers.
+                Decided unconfirmed = new Decided.Failed(new UnconfirmedWriteException(broken));
+                group.subList(unfinished, group.size()).forEach(waiting -> finish(waiting, unconfirmed));
+                throw broken;
             }
-            if (entry.state != null) {
-                publisher.publish(entry.state);
-            }
-            finish(entry, entry.decided);
+        }
+    }
+
+    private void publish(Entry entry) {
+        if (entry.commit != null) {
+            publisher.publish(entry.commit);
+        }
+        if (entry.state != null) {
+            publisher.publish(entry.state);
         }
     }
 

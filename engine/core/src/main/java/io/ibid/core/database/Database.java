@@ -6,6 +6,7 @@ import io.ibid.core.auth.Revocation;
 import io.ibid.core.database.requests.Requests;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Env;
+import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.live.LiveQueries;
 import io.ibid.core.membership.SetWatcher;
@@ -48,6 +49,7 @@ import java.util.function.Consumer;
 public final class Database {
     private final String databaseId;
     private final Clock clock;
+    private final Timers timers;
     private final MemoryAccounts memory;
     private final Parameters parameters;
     private final Store store;
@@ -80,6 +82,7 @@ public final class Database {
     public Database(Env env, DatabaseConfig config) {
         this.databaseId = config.identity().databaseId();
         this.clock = env.clock();
+        this.timers = env.timers();
         this.memory = env.memory();
         this.parameters = config.parameters();
         this.store = Store.open(
@@ -309,8 +312,14 @@ public final class Database {
         return parameters;
     }
 
+    /** See {@link io.ibid.core.env.LoopGuard#assertOnLoop}. */
+    public void assertOnLoop() {
+        timers.assertOnLoop();
+    }
+
     /** Applies the parameters that ALTER SYSTEM has changed. Loop only. */
     public void parametersChanged() {
+        timers.assertOnLoop();
         settings.apply();
         attachments.graceChanged();
         trimming.onSettingsChanged();
@@ -351,11 +360,13 @@ public final class Database {
      * the call, which is repeated if a full heap aborts it.
      */
     public void listen(Consumer<Commit> listener) {
+        timers.assertOnLoop();
         publisher.listen(listener);
     }
 
     /** Loop. Calls the listener whenever a commit may have arrived at a remote peer, or ceased to be held back. */
     public void whenDeliveryChanged(Runnable listener) {
+        timers.assertOnLoop();
         sync.status().whenRefreshed(listener);
         publisher.whenPublished(listener);
         attachments.whenDamaged(listener);
@@ -363,6 +374,7 @@ public final class Database {
 
     /** Returns the watchdog for long transactions. Loop only. */
     public TransactionWatch transactionWatch() {
+        timers.assertOnLoop();
         return writer.watch();
     }
 
@@ -391,7 +403,7 @@ public final class Database {
         return indexing;
     }
 
-    /** Returns the sessions, subscriptions and addresses. The caller starts them. Loop only. */
+    /** Returns the sessions, subscriptions and addresses. The caller starts them. Loop only, unless a part says otherwise. */
     public SyncEngine sync() {
         return sync;
     }
@@ -406,6 +418,7 @@ public final class Database {
      *     take over both calls
      */
     public void setLogin(Login login, Runnable applied, Consumer<IbidException> failed) {
+        timers.assertOnLoop();
         rights.setLogin(login);
         presence.setLogin(login);
         chooser.setLogin(login.grant());
@@ -419,6 +432,7 @@ public final class Database {
 
     /** Returns the sets of this peer's own login. Loop only. */
     public OwnSets ownSets() {
+        timers.assertOnLoop();
         return rights;
     }
 
@@ -429,6 +443,7 @@ public final class Database {
 
     /** Loop. Allows links to discovered peers only within this group, and announces it. */
     public void setSyncGroup(long group) {
+        timers.assertOnLoop();
         presence.setSyncGroup(group);
         chooser.setSyncGroup(group);
     }
@@ -468,6 +483,7 @@ public final class Database {
 
     /** Returns the writer of the document in which this device describes itself to servers. Loop only. */
     public SmallPeerInfo smallPeerInfo() {
+        timers.assertOnLoop();
         return smallPeerInfo;
     }
 

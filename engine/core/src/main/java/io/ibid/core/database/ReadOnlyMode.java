@@ -92,7 +92,8 @@ final class ReadOnlyMode {
                 mayRecoverFrom(current) ? "writes resume when the storage accepts them" : "open it again to write";
         return new IbidException(
                 ErrorCode.STORE_BACKEND,
-                "The database is read-only since its storage failed (" + current.getMessage() + "); " + remedy,
+                "The database is read-only since its storage failed ("
+                        + (current.getMessage() == null ? current : current.getMessage()) + "); " + remedy,
                 current);
     }
 

@@ -162,6 +162,7 @@ public final class WritePath implements Writer {
      * Loop only.
      */
     public void routeContentsTo(Writer writer) {
+        timers.assertOnLoop();
         contentWriter = writer;
     }
 
@@ -265,6 +266,7 @@ public final class WritePath implements Writer {
 
     /** Schedules an empty write, so that the database recovers even if no caller writes. Loop only. */
     private void scheduleProbe() {
+        timers.assertOnLoop();
         if (readOnly.isTemporary()) {
             probeTimer.schedule(PROBE_INTERVAL_MS);
         }
@@ -412,6 +414,7 @@ public final class WritePath implements Writer {
      * only.
      */
     void runAlone(String who, Runnable task) {
+        timers.assertOnLoop();
         request(new ExclusiveWrite(this, who, task));
     }
 
@@ -464,6 +467,7 @@ public final class WritePath implements Writer {
      * continue.
      */
     public void whenRecovered(Runnable listener) {
+        timers.assertOnLoop();
         recoveryListeners.add(listener);
     }
 

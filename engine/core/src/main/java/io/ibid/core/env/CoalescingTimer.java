@@ -26,6 +26,7 @@ public final class CoalescingTimer {
     /** Runs the task after the delay, unless a run is already pending. The task may schedule itself again. */
     @RetriedOnFullHeap
     public void schedule(long delayMs) {
+        timers.assertOnLoop();
         if (pending == null) {
             pending = timers.after(delayMs, this::run);
         }
@@ -44,6 +45,7 @@ public final class CoalescingTimer {
     }
 
     public void cancel() {
+        timers.assertOnLoop();
         if (pending != null) {
             pending.cancel();
             pending = null;

@@ -1,7 +1,7 @@
 package io.ibid.core.env;
 
 /** Schedules tasks on the loop. */
-public interface Timers {
+public interface Timers extends LoopGuard {
 
     /**
      * Runs {@code task} on the loop after {@code delayMs} milliseconds of monotonic time, or as soon as possible for 0.

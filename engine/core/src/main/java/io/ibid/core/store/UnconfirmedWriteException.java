@@ -10,7 +10,8 @@ public final class UnconfirmedWriteException extends IbidException {
     public UnconfirmedWriteException(Throwable failure) {
         super(
                 ErrorCode.STORE_BACKEND,
-                failure.getMessage() + "; the write is unconfirmed, and may take effect when the storage recovers",
+                (failure.getMessage() == null ? failure : failure.getMessage())
+                        + "; the write is unconfirmed, and may take effect when the storage recovers",
                 failure);
     }
 }

@@ -77,6 +77,7 @@ public final class AttachmentFetch implements AutoCloseable {
 
     /** Loop only. */
     void start(long length) {
+        timers.assertOnLoop();
         try {
             attachments.fetch(id, length, listener);
         } catch (IbidException unreadable) {

@@ -2,6 +2,7 @@ package io.ibid.runtime.attachment;
 
 import io.ibid.core.attachment.Attachments;
 import io.ibid.core.attachment.store.Blob;
+import io.ibid.core.env.LoopGuard;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
@@ -65,6 +66,7 @@ public final class PinnedBlob implements AutoCloseable {
      * Releases the pin of a new blob whose document will not be written; see {@link Attachments#withdraw}. Loop only.
      */
     public void withdraw(Runnable done) {
+        LoopGuard.assertOn(loop);
         if (isClosed.compareAndSet(false, true)) {
             attachments.withdraw(id(), done);
         } else {

@@ -158,11 +158,13 @@ public final class Device {
      *     {@link AppMetadata#checked}
      */
     public void setReportMetadata(String json, Consumer<@Nullable Throwable> done) {
+        timers.assertOnLoop();
         writes.add(written -> store(AppMetadata.SMALL_PEER_INFO.checked(json), written), done);
     }
 
     /** Runs an action once the earlier calls of {@link #setReportMetadata} have ended. Loop only. */
     public void whenStored(Runnable action) {
+        timers.assertOnLoop();
         writes.whenIdle(action);
     }
 

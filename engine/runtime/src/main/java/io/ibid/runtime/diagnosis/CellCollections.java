@@ -44,6 +44,7 @@ final class CellCollections {
 
     /** Follows the present scopes of a regional server. Loop only. */
     void update(Map<String, SyncScope> scopes) {
+        database.assertOnLoop();
         SortedSet<String> former = present;
         if (former == null) {
             former = stored();

@@ -42,6 +42,7 @@ public final class UpstreamReport implements SystemCollection {
 
     /** Called when the server has become regional, or its scopes may have changed. Loop only. */
     public void onSettingsChanged() {
+        database.assertOnLoop();
         isRegional = database.sync().access().isRegional();
         if (isRegional) {
             Map<String, SyncScope> scopes = database.sync().access().scopes().byCollection();

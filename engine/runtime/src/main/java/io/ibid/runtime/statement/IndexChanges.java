@@ -96,6 +96,7 @@ public final class IndexChanges implements AutoCloseable {
 
     /** Performs the steps one after another. Loop only. */
     public void apply(Runnable done) {
+        database.assertOnLoop();
         apply((step, ended) -> step.perform(database.indexing(), ended), done);
     }
 

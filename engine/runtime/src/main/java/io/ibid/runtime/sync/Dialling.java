@@ -43,6 +43,7 @@ public final class Dialling {
      * Adds a listener that runs when sync starts or stops or the addresses change, before any new address is dialled.
      */
     public void whenChanged(Runnable listener) {
+        database.assertOnLoop();
         listeners.add(listener);
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.runtime.watch;
 
+import io.ibid.core.env.LoopGuard;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -42,6 +43,7 @@ public final class Watched<T> {
 
     /** As {@link #watch}, for a listener that receives a view of the value, and only the changes of that view. */
     public <V> Registration watchView(Function<T, V> view, Consumer<V> listener) {
+        LoopGuard.assertOn(loop);
         Watcher<V> watcher = new Watcher<>(view, listener);
         watchers.add(watcher);
         isWatched = true;
@@ -66,6 +68,7 @@ public final class Watched<T> {
 
     /** Computes the value again now, so that its listeners have it before a reply. Loop only. */
     public void refresh() {
+        LoopGuard.assertOn(loop);
         if (!watchers.isEmpty()) {
             T value = source.get();
             List.copyOf(watchers).forEach(watcher -> watcher.offer(value));

@@ -70,6 +70,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,12 +133,13 @@ public final class OpenDatabase implements AutoCloseable {
             DatabaseOptions options, DatabaseDirectory directory, Clock clock, Randomness randomness) {
         try {
             SalvagingStorage salvaging = directory.salvaging();
-            if (salvaging == null) {
-                return new OpenDatabase(options, directory, clock, randomness);
+            Supplier<OpenDatabase> opening = () -> new OpenDatabase(options, directory, clock, randomness);
+            OpenDatabase opened =
+                    salvaging == null ? opening.get() : salvaging.openSalvaged(directory.durable(), opening);
+            if (salvaging != null) {
+                opened.database.salvageWith(salvaging);
             }
-            OpenDatabase opened = salvaging.openSalvaged(
-                    directory.durable(), () -> new OpenDatabase(options, directory, clock, randomness));
-            opened.database.salvageWith(salvaging);
+            opened.loop.endOpening();
             return opened;
         } catch (Throwable e) {
             directory.close();
@@ -145,11 +147,14 @@ public final class OpenDatabase implements AutoCloseable {
         }
     }
 
+    /** The calling thread owns the loop when this returns, and must call {@link Loop#endOpening}. */
     private OpenDatabase(DatabaseOptions options, DatabaseDirectory directory, Clock clock, Randomness randomness) {
         this.options = options;
         this.directory = directory;
         this.threads = DatabaseThreads.of("ibid-" + options.databaseId(), options.workers(), this::onTaskFailed);
         this.loop = threads.loop();
+        loop.beginOpening();
+        Database opened = null;
         try {
             this.transport = new Transport(
                     loop,
@@ -157,72 +162,75 @@ public final class OpenDatabase implements AutoCloseable {
                     directory.deviceKey().pair(),
                     directory.deviceKey().peerKey(),
                     options.sharedKey());
-        } catch (Throwable e) {
-            threads.close();
-            throw e;
-        }
-        try {
             this.engine = new Engine(new JvmHost(options, directory, threads, transport, clock, randomness, this));
+            this.database = engine.database();
+            opened = database;
+            transport.useLogins(engine.logins());
+            keepReserve();
+            if (options.server()) {
+                StoredSettings.load(options.databaseId(), database.parameters(), database.localState());
+                database.parametersChanged();
+            } else {
+                threads.timers().followPowerProfile(() -> parameters().isInBackground());
+            }
+            DeviceLogs logs = new DeviceLogs(this, engine, options.server());
+            this.sync = new SyncControl(
+                    database,
+                    loop,
+                    threads.timers(),
+                    transport,
+                    engine.dialling(),
+                    engine.gate(),
+                    lanSetup(options, directory),
+                    this::closedError,
+                    logs::start);
+
+            this.localState =
+                    new BlockingLocalState(database.localState(), loop, calls, this::closedError, this::refuseNesting);
+            this.settings =
+                    options.server() ? new StoredSettings(database.parameters(), localState) : database.parameters();
+            this.statements = new Statements(
+                    engine,
+                    loop,
+                    new LocalWriter(database, loop, threads.syncs()),
+                    new Administration(engine, settings, sync),
+                    calls,
+                    this::closedError);
+            this.attachments = new AttachmentStore(engine, calls, this::closedError, statements::refuseNesting);
+            this.diskQuota = new DiskQuotaControl(database.writer().quota(), directory, attachments);
+            this.feeds = new FeedStore(database, loop, calls, this::closedError);
+            this.backups = new BackupSources(database, directory, loop, calls, this::closedError);
+            this.supportBundles = new SupportBundles(
+                    database,
+                    options,
+                    statements,
+                    attachments,
+                    directory.deviceKey().peerKey());
+            this.remoteQueries = new RemoteQueryClient(database, loop, statements, options.server());
+            database.routedQueries().start(transport.tunnelSecurity());
+
+            database.store().register(supportBundles);
+            if (options.server()) {
+                database.store().register(sync.upstream());
+                engine.diagnosis().setCellCheck(sync.upstream()::findings);
+            }
+
+            database.listen(commit -> commits.published(commit.id()));
+            this.cluster = new ClusterControl(database.indexing(), settings, options.leadership());
+            cluster.deferRebuildWhile(
+                    () -> options.leadership() != null); // until the cluster has reported its releases
+            loop.execute(engine::start);
+            if (options.server()) {
+                attachments.fetchAutomatically();
+            }
         } catch (Throwable e) {
-            stopThreads();
+            // No task has run, so the transport has neither a socket nor a login to save.
+            loop.abandonOpening();
+            threads.close();
+            if (opened != null) {
+                opened.close();
+            }
             throw e;
-        }
-        this.database = engine.database();
-        transport.useLogins(engine.logins());
-        keepReserve();
-        if (options.server()) {
-            loadStoredSettings();
-        } else {
-            threads.timers().followPowerProfile(() -> parameters().isInBackground());
-        }
-        DeviceLogs logs = new DeviceLogs(this, engine, options.server());
-        this.sync = new SyncControl(
-                database,
-                loop,
-                threads.timers(),
-                transport,
-                engine.dialling(),
-                engine.gate(),
-                lanSetup(options, directory),
-                this::closedError,
-                logs::start);
-
-        this.localState =
-                new BlockingLocalState(database.localState(), loop, calls, this::closedError, this::refuseNesting);
-        this.settings =
-                options.server() ? new StoredSettings(database.parameters(), localState) : database.parameters();
-        this.statements = new Statements(
-                engine,
-                loop,
-                new LocalWriter(database, loop, threads.syncs()),
-                new Administration(engine, settings, sync),
-                calls,
-                this::closedError);
-        this.attachments = new AttachmentStore(engine, calls, this::closedError, statements::refuseNesting);
-        this.diskQuota = new DiskQuotaControl(database.writer().quota(), directory, attachments);
-        this.feeds = new FeedStore(database, loop, calls, this::closedError);
-        this.backups = new BackupSources(database, directory, loop, calls, this::closedError);
-        this.supportBundles = new SupportBundles(
-                database,
-                options,
-                statements,
-                attachments,
-                directory.deviceKey().peerKey());
-        this.remoteQueries = new RemoteQueryClient(database, loop, statements, options.server());
-        loop.runSoon(() -> database.routedQueries().start(transport.tunnelSecurity()));
-
-        database.store().register(supportBundles);
-        if (options.server()) {
-            database.store().register(sync.upstream());
-            engine.diagnosis().setCellCheck(sync.upstream()::findings);
-        }
-
-        loop.runSoon(() -> database.listen(commit -> commits.published(commit.id())));
-        this.cluster = new ClusterControl(database.indexing(), settings, options.leadership());
-        cluster.deferRebuildWhile(() -> options.leadership() != null); // until the cluster has reported its releases
-        loop.runSoon(engine::start);
-        if (options.server()) {
-            attachments.fetchAutomatically();
         }
     }
 
@@ -249,17 +257,6 @@ public final class OpenDatabase implements AutoCloseable {
                             file == null ? () -> FreeSpace.of(directory.path()) : file::refill,
                             directory.durable()::sizeBytes,
                             file == null ? () -> {} : file::release);
-        }
-    }
-
-    private void loadStoredSettings() {
-        try {
-            StoredSettings.load(options.databaseId(), database.parameters(), database.localState());
-            loop.runSoon(database::parametersChanged);
-        } catch (Throwable e) {
-            stopThreads();
-            database.close();
-            throw e;
         }
     }
 
@@ -621,7 +618,8 @@ public final class OpenDatabase implements AutoCloseable {
             CompletableFuture.runAsync(engine::stop, loop).join();
             backups.close();
             attachments.close();
-            stopThreads();
+            transport.close();
+            threads.close();
             stopWriter();
             database.close();
             commits.close();
@@ -639,11 +637,6 @@ public final class OpenDatabase implements AutoCloseable {
         while (database.writer().isWriting() && System.nanoTime() - deadlineNs < 0) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
-    }
-
-    private void stopThreads() {
-        transport.close();
-        threads.close();
     }
 
     private void onTaskFailed(Throwable cause) {

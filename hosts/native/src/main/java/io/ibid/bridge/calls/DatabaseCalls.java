@@ -61,6 +61,7 @@ final class DatabaseCalls {
 
     /** Registers these calls and the engine's. Loop only. */
     EngineCalls register(Calls calls) {
+        database.engine().database().assertOnLoop();
         EngineCalls.Setup setup = new EngineCalls.Setup(
                 database.directory().toString(), sync, Failover.NONE, "task", SettingWarnings::ofInert);
         EngineCalls shared = new EngineCalls(database.engine(), calls, setup);
@@ -80,6 +81,7 @@ final class DatabaseCalls {
 
     /** See {@link CallHost#endSync}. Loop only. */
     void endSync() {
+        database.engine().database().assertOnLoop();
         sync.close(SetterOrder.logFailure("Stopping the sync of the database " + database.databaseId()));
     }
 

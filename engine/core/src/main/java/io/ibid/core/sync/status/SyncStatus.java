@@ -139,6 +139,7 @@ public final class SyncStatus {
 
     /** Loop only. Rebuilds the entries of the peers that have changed, and publishes a snapshot. */
     public void refresh() {
+        host.env().timers().assertOnLoop();
 
         host.peers().takeStaleStatus().forEach(this::refreshEntry);
         snapshot = new Snapshot(
@@ -155,6 +156,7 @@ public final class SyncStatus {
 
     /** Adds a listener that runs after each refresh. Loop only. */
     public void whenRefreshed(Runnable listener) {
+        host.env().timers().assertOnLoop();
         listeners.add(listener);
     }
 

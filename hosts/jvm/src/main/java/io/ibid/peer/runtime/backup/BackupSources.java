@@ -12,7 +12,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -62,9 +61,7 @@ public final class BackupSources {
     }
 
     private void pauseAttachmentCollection() {
-        CompletableFuture<Boolean> paused = new CompletableFuture<>();
-        loop.execute(() -> database.attachments().pauseCollection(() -> paused.complete(true)));
-        paused.join();
+        loop.<Boolean>call(paused -> database.attachments().pauseCollection(() -> paused.complete(true)), closed);
     }
 
     /** Closes all sources when the database closes. Backups in flight are not awaited, and fail. */

@@ -6,8 +6,6 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.thread.InFlight;
 import io.ibid.peer.runtime.thread.Loop;
 import java.util.SortedMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -70,17 +68,15 @@ public final class BlockingLocalState {
     public void await(Consumer<Consumer<@Nullable Throwable>> write) {
         calls.enter(closed);
         try {
-            CompletableFuture<Boolean> durable = new CompletableFuture<>();
-            loop.execute(() -> write.accept(failure -> {
-                if (failure == null) {
-                    durable.complete(true);
-                } else {
-                    durable.completeExceptionally(failure);
-                }
-            }));
-            durable.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof IbidException known ? known : e;
+            loop.<Boolean>call(
+                    durable -> write.accept(failure -> {
+                        if (failure == null) {
+                            durable.complete(true);
+                        } else {
+                            durable.completeExceptionally(failure);
+                        }
+                    }),
+                    closed);
         } finally {
             calls.exit();
         }

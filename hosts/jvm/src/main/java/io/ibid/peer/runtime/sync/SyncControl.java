@@ -12,7 +12,6 @@ import io.ibid.core.sync.status.SyncFacts;
 import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.Discovery;
-import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.radio.RadioContext;
 import io.ibid.peer.radio.RadioMode;
 import io.ibid.peer.radio.RadioTransport;
@@ -47,7 +46,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -538,14 +536,14 @@ public final class SyncControl implements SyncState {
 
     /** Runs the task on the loop and waits for its end, so that start and stop have taken effect when they return. */
     private void onLoop(Runnable task) {
-        CountDownLatch done = new CountDownLatch(1);
-        loop.execute(() -> {
-            try {
-                task.run();
-            } finally {
-                done.countDown();
-            }
-        });
-        Uninterruptibly.await(done::await);
+        loop.<Boolean>call(
+                done -> {
+                    try {
+                        task.run();
+                    } finally {
+                        done.complete(true);
+                    }
+                },
+                closedError);
     }
 }

@@ -82,6 +82,11 @@ public final class LoopTimers implements Timers, AutoCloseable {
         return pending;
     }
 
+    @Override
+    public void assertOnLoop() {
+        loop.assertOnLoop();
+    }
+
     /** Cancels all timers, including those that are set later. */
     @Override
     public void close() {
@@ -108,6 +113,7 @@ public final class LoopTimers implements Timers, AutoCloseable {
 
         @Override
         public void cancel() {
+            assertOnLoop();
             cancelled = true;
             unschedule();
         }

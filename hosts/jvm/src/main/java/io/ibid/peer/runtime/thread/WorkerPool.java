@@ -69,6 +69,10 @@ public final class WorkerPool implements Offload, AutoCloseable {
 
     @Override
     public void run(Runnable work, Consumer<@Nullable Throwable> done, Runnable release) {
+        if (loop.isOpening()) { // the work must not see a half-built engine either
+            loop.execute(() -> run(work, done, release));
+            return;
+        }
         try {
             execute(() -> {
                 Throwable failure = null;

@@ -11,6 +11,7 @@ import io.ibid.core.env.Inflow;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.LoopGuard;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.threshold.Threshold;
@@ -225,6 +226,7 @@ final class WireLink implements Link {
 
     /** Loop. See {@link Handler#renewed}. */
     void renew(byte[] credential) {
+        LoopGuard.assertOn(loop);
         if (handler == null) {
             close("the login was renewed");
         } else if (!closing) {

@@ -1,7 +1,10 @@
 package io.ibid.peer.runtime.thread;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.testkit.Wait;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,6 +132,60 @@ class LoopTest {
         loop.close();
         loop.runSoonWhileOpen(() -> ran.add("after"));
         assertThat(ran).containsExactly("before");
+    }
+
+    @Test
+    void the_tasks_of_an_abandoned_opening_never_run() {
+        List<String> ran = new ArrayList<>();
+        loop.start();
+        loop.beginOpening();
+        loop.runSoon(() -> ran.add("soon"));
+        loop.execute(() -> ran.add("later"));
+        loop.abandonOpening();
+        loop.close();
+
+        assertThat(ran).isEmpty();
+    }
+
+    @Test
+    void the_loop_outlives_an_owner_that_cannot_handle_a_failure() {
+        try (Loop broken = new Loop("broken", failure -> {
+            throw new IllegalStateException("planted in the owner");
+        })) {
+            Runnable failing = () -> {
+                throw new IllegalStateException("planted in the task");
+            };
+            broken.runSoon(failing);
+            broken.execute(failing);
+
+            assertThat(broken.<String>call(result -> result.complete("alive"), LoopTest::closedError))
+                    .isEqualTo("alive");
+        }
+    }
+
+    @Test
+    void a_call_fails_with_its_task() {
+        IllegalStateException planted = new IllegalStateException("planted");
+
+        assertThatThrownBy(() -> loop.call(
+                        result -> {
+                            throw planted;
+                        },
+                        LoopTest::closedError))
+                .hasCause(planted);
+        Wait.until(() -> failures.remove(planted));
+    }
+
+    @Test
+    void a_call_fails_when_the_loop_ends_without_its_result() {
+        assertThatThrownBy(() -> loop.call(result -> loop.close(), LoopTest::closedError))
+                .hasMessage("closed");
+        assertThatThrownBy(() -> loop.call(result -> result.complete(1), LoopTest::closedError))
+                .hasMessage("closed");
+    }
+
+    private static IbidException closedError() {
+        return new IbidException(ErrorCode.STORE_CLOSED, "closed");
     }
 
     @Test
