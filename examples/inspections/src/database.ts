@@ -12,8 +12,6 @@ export type Note = Inbox;
 /** Every user subscribes to everything, and receives what permissions.json allows. */
 export async function openDatabase(): Promise<Ditto> {
   const ditto = await Ditto.open(new DittoConfig('notes', { mode: 'server', url: SERVER }));
-  await ditto.store.execute("ALTER SYSTEM SET forbidden_writes = 'FAIL'");
-  await ditto.store.execute("ALTER SYSTEM SET logged_out_writes = 'FAIL'");
   await ditto.store.execute('ALTER SYSTEM SET schema = :schema', { schema });
   await ditto.auth.setExpirationHandler(async () => {
     const user = signedInUser();

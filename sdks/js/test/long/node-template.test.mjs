@@ -56,10 +56,13 @@ test('the template node syncs through a server', async (t) => {
   });
 
   await t.test('a user who may not write sees the refused task, and discards it', async (t) => {
+    const beforeLogin = startDevice(t, 'kim', { ...developer, TASKS_TOKEN: 'wrong' });
+    beforeLogin.type('add Cake');
+    beforeLogin.type('add Pie');
+    await beforeLogin.end();
+
     const kim = startDevice(t, 'kim', { ...developer, TASKS_PROVIDER: 'staff', TASKS_TOKEN: 'kim' });
-    kim.type('add Cake');
     await kim.shows('Refused (permissionDenied): Cake');
-    kim.type('add Pie');
     await kim.shows('Refused (permissionDenied): Pie');
     kim.type('discard');
     const output = await kim.end();

@@ -44,6 +44,7 @@ for (const name of runtimes) {
     await till.run(() => add('ann', 'morning').then(delivered));
 
     // Ann writes a note that she may not, and evicts it with a photo that has not left the till.
+    await till.run(() => rows("ALTER SYSTEM SET forbidden_writes = 'WARN'"));
     await till.run(() => add('ben', 'refused').then(names));
     await awaitUndelivered(till, 'permissionDenied');
     link.down();

@@ -241,11 +241,15 @@ async function checkApp(t, root) {
   });
 
   await t.test('refused work is shown until the user discards it', async (t) => {
-    build({ VITE_SERVER: server.url, VITE_PROVIDER: 'staff', VITE_TOKEN: 'ann' });
+    const link = await server.link(t);
+    link.down();
+    build({ VITE_SERVER: link.url, VITE_PROVIDER: 'staff', VITE_TOKEN: 'ann' });
     const tab = await browser.tab(`${await serve(t, { root })}/dist/`);
-    await awaitTexts(tab, '[role=status]', 'Online');
+    await awaitTexts(tab, '[role=status]', 'Offline');
 
+    // Before its first login, the device knows no permissions.
     await submit(tab, 'Cake');
+    link.up();
     await awaitTexts(tab, 'aside p', '“Cake” is only on this device: your login may not write it.');
     await tab.page.click('aside button');
     await awaitTexts(tab, '[role=status], aside', 'Online');

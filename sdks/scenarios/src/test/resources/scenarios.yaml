@@ -611,6 +611,8 @@
     - sync: true
     - {execute: SELECT state FROM system:sync_subscriptions, until: {rows: [{state: complete}]}}
     - {execute: SELECT * FROM orders, until: {rows: [{_id: {shop: north}}]}}
+    - {execute: "INSERT INTO menu DOCUMENTS ({'_id': 'free lunch'})", error: query/permission-denied}
+    - execute: ALTER SYSTEM SET forbidden_writes = 'WARN'
     - {execute: "INSERT INTO menu DOCUMENTS ({'_id': 'free lunch'})", as: refused}
     - {awaitSynced: $refused.commit, async: true, as: arrival}
     - execute: SELECT document_id, reason, user_id FROM system:undelivered

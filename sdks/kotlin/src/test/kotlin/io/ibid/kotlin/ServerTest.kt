@@ -104,6 +104,7 @@ class ServerTest : Databases() {
         till.sync.awaitSyncedToServer(ofAnn)
         till.sync.registerSubscription("SELECT * FROM ann")
         till.store.observe("SELECT * FROM ann") { it.ids }.first { it == listOf("soup") }
+        till.store.execute("ALTER SYSTEM SET forbidden_writes = 'WARN'")
         till.store.insert("pie", "menu")
         till.sync.observeUndelivered().first { it.singleOrNull()?.reason == "permissionDenied" }
     }

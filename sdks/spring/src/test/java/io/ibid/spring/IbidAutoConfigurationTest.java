@@ -66,7 +66,7 @@ final class IbidAutoConfigurationTest {
                         "schema=classpath:notes.dql",
                         "subscriptions=SELECT * FROM notes WHERE text IN ('a', 'b')",
                         "settings.dql-strict-mode=true",
-                        "settings.forbidden_writes=FAIL",
+                        "settings.forbidden_writes=WARN",
                         "sync.auto-start=false")
                 .withClassLoader(
                         new FilteredClassLoader("io.micrometer", "tools.jackson", "org.springframework.boot.health"))
@@ -79,7 +79,7 @@ final class IbidAutoConfigurationTest {
                     assertThat(ditto.getConfig().getEncryptionKey()).isEqualTo(key);
                     assertThat(ditto.getConfig().getSystemParameters())
                             .containsEntry("dql_strict_mode", true)
-                            .containsEntry("forbidden_writes", "FAIL");
+                            .containsEntry("forbidden_writes", "WARN");
                     assertThatThrownBy(() -> ditto.store.execute("SELECT txt FROM notes"))
                             .hasMessageContaining("txt is not declared");
                 });

@@ -67,6 +67,7 @@ class ConsoleDeviceTest {
                 "--subscribe=SELECT * FROM orders");
         device = Site.of(peer);
         page = "/mesh/" + ((Value.Text) device.call("GET", "api/v5/whoami", "").get("peerKey")).value();
+        device.execute("ALTER SYSTEM SET forbidden_writes = 'WARN'");
         device.execute("INSERT INTO notes DOCUMENTS ({'_id': :id})", "{\"id\": " + json(HOSTILE) + "}");
     }
 

@@ -134,6 +134,7 @@ class LoginDiagnosisTest extends LoginFixture {
         till.awaitHealthy(1);
         server.awaitHealthy(1);
 
+        till.execute("ALTER SYSTEM SET forbidden_writes = 'WARN'");
         till.execute("INSERT INTO prices DOCUMENTS ({'_id': 1})");
         for (Member side : List.of(till, server)) {
             assertThat(side.awaitCauses(Cause.PERMISSION_DENIED))

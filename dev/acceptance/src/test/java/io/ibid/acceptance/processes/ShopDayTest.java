@@ -457,6 +457,7 @@ final class ShopDayTest {
         String change = pick(List.of("UPDATE menu SET price = -1", "DELETE FROM menu")) + where;
         note(till + " tries " + change);
         settle();
+        till.select("ALTER SYSTEM SET forbidden_writes = 'WARN'");
         long commit = till.execute(change);
         String refusals = "SELECT * FROM system:undelivered WHERE reason = 'permissionDenied'";
         chain.await("the change is refused", () -> !till.select(refusals).isEmpty());

@@ -132,13 +132,23 @@ public final class Edit implements FieldWriter {
      * @return false, and writes nothing, if the id is already known here, whether as live, hidden or deleted
      */
     public boolean initial(String collection, DocumentId id, InitialContent content) {
+        return initial(
+                content,
+                Ablation.INITDOT.isOn()
+                        ? dot
+                        : new Dot(INITIAL_HLC, Actor.initial(collection, id, content.canonicalBytes())));
+    }
+
+    /** As {@link #initial}, but writes a {@link LocalSeed}. */
+    public boolean localSeed(InitialContent content) {
+        return initial(content, LocalSeed.DOT);
+    }
+
+    private boolean initial(InitialContent content, Dot start) {
         boolean undelete = Ablation.INITUNDEL.isOn() && !document.visible(false);
         if (!document.isBlank() && !undelete) {
             return false;
         }
-        Dot start = Ablation.INITDOT.isOn()
-                ? dot
-                : new Dot(INITIAL_HLC, Actor.initial(collection, id, content.canonicalBytes()));
         record(start);
         document.slots.put(SlotKey.EXIST, Slot.of(start, Cell.EXISTS));
         content.forEach((key, cell) ->

@@ -13,6 +13,24 @@ public final class InitialContent implements FieldWriter {
 
     private final SortedMap<SlotKey, Cell> cells = new TreeMap<>();
 
+    /** Returns the content from which an {@linkplain LocalSeed#isUnchangedSeed unchanged seed} was written. */
+    public static InitialContent of(Document seed) {
+        if (!LocalSeed.isUnchangedSeed(seed.vv)) {
+            throw new AssertionError("more than an INITIAL insert has written the document: " + seed.vv);
+        }
+        InitialContent content = new InitialContent();
+        for (int i = 0; i < seed.slots.size(); i++) {
+            SlotKey key = seed.slots.key(i);
+            Cell cell = seed.slots.slot(i).cell(0);
+            if (cell instanceof Cell.Counter counter) {
+                content.counter(key.path(), counter.base());
+            } else if (!key.equals(SlotKey.EXIST)) {
+                content.cells.put(key, cell);
+            }
+        }
+        return content;
+    }
+
     @Override
     public void set(Path path, Value value) {
         cells.put(new SlotKey(path, FieldType.REGISTER), new Cell.Register(value));

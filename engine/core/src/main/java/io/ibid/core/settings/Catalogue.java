@@ -56,7 +56,7 @@ public final class Catalogue {
 
     public static final Parameter<Boolean> HIDE_HUSKED_DOCUMENTS = flag("hide_husked_documents", false, AT_ONCE);
     public static final Parameter<String> FORBIDDEN_WRITES =
-            added("forbidden_writes", Choice.of("WARN", "FAIL"), Value.of("WARN"), AT_ONCE);
+            added("forbidden_writes", Choice.of("WARN", "FAIL"), Value.of("FAIL"), AT_ONCE);
     public static final Parameter<String> LOGGED_OUT_WRITES =
             added("logged_out_writes", Choice.of("ALLOW", "FAIL"), Value.of("FAIL"), AT_ONCE);
     public static final Parameter<Long> DOCUMENT_SIZE_SOFT_LIMIT_BYTES =

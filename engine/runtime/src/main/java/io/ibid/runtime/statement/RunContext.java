@@ -6,10 +6,10 @@ import io.ibid.core.database.Database;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.data.LoginCheckedTarget;
 import io.ibid.core.query.data.PeerContext;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Target;
-import io.ibid.core.query.data.WriteCheckedTarget;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.SyncScope;
@@ -55,15 +55,15 @@ final class RunContext implements PeerContext {
             return target;
         }
         return isLockedOut
-                ? new WriteCheckedTarget(
+                ? new LoginCheckedTarget(
                         target,
                         this::loginMayWrite,
                         object -> "nobody is logged in, and logged_out_writes is 'FAIL'. Log in first",
                         /* fails= */ true)
-                : new WriteCheckedTarget(
+                : new LoginCheckedTarget(
                         target,
                         this::loginMayWrite,
-                        "login",
+                        object -> "the login's write permissions do not cover " + object,
                         values.get(Catalogue.FORBIDDEN_WRITES).equals("FAIL"));
     }
 

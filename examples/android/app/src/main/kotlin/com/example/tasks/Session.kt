@@ -12,7 +12,6 @@ class Session(private val ditto: Ditto) {
 
     /** Ibid calls [currentToken] whenever it needs a login. It keeps the last one, so this works offline too. */
     suspend fun start(currentToken: suspend () -> String) {
-        ditto.store.execute("ALTER SYSTEM SET logged_out_writes = 'FAIL'")
         auth.expirationHandler = { _, _ -> auth.login(token = currentToken(), provider = "staff") }
         ditto.sync.start()
     }

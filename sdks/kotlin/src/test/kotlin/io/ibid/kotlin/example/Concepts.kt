@@ -60,8 +60,6 @@ fun subscribeToProducts(ditto: Ditto): DittoSyncSubscription {
 }
 
 suspend fun startSync(ditto: Ditto, currentToken: suspend () -> String) {
-    ditto.store.execute("ALTER SYSTEM SET forbidden_writes = 'FAIL'")
-    ditto.store.execute("ALTER SYSTEM SET logged_out_writes = 'FAIL'")
     ditto.auth?.expirationHandler = { _, _ -> ditto.auth?.login(currentToken(), "staff") }
     ditto.sync.start()
 }

@@ -92,7 +92,9 @@ final class PythonTemplateTest {
     void the_app_shows_a_rejected_login_and_refused_work() throws Exception {
         try (OpenTerminal server = serve();
                 OpenTerminal stranger = OpenTerminal.of(device("stranger").with("TASKS_TOKEN", "wrong"), folder);
-                OpenTerminal guest = OpenTerminal.of(device("guest").with("TASKS_PROVIDER", "staff"), folder)) {
+                OpenTerminal guest = OpenTerminal.of(
+                        device("guest").with("TASKS_PROVIDER", "staff").with("DITTO_FORBIDDEN_WRITES", "WARN"),
+                        folder)) {
             stranger.awaitText("rejected");
             guest.type("add Tea");
             guest.awaitText("Refused (permissionDenied): Tea");

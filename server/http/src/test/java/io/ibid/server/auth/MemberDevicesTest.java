@@ -192,6 +192,7 @@ final class MemberDevicesTest {
             rows(server, remove(job(500), "ann"));
             awaitJobs(device, "a");
 
+            rows(device, "ALTER SYSTEM SET forbidden_writes = 'WARN'");
             rows(device, "INSERT INTO jobs DOCUMENTS ({'_id': 'd', 'note': 'done'})");
             assertThat(awaitFinding("permission_denied"))
                     .contains("add the membership")

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** How an app avoids refusals and recovers from them, through the public SDK and with a real server. */
 @Tag("slow")
 final class RefusalsTest {
-    private static final String FAIL = "ALTER SYSTEM SET forbidden_writes = 'FAIL'";
+    private static final String WARN = "ALTER SYSTEM SET forbidden_writes = 'WARN'";
     private static final String KIOSK = "ALTER SYSTEM SET logged_out_writes = 'ALLOW'";
     private static final String DENIED = "query/permission-denied";
     private static final String FIELDS = "SELECT fields FROM system:undelivered WHERE kind = 'change'";
@@ -81,7 +81,8 @@ final class RefusalsTest {
     }
 
     @Test
-    void a_forbidden_write_warns_with_its_id_and_is_made() {
+    void a_forbidden_write_can_warn_with_its_id_and_be_made() {
+        run(WARN);
         run("UPDATE jobs SET price = 1");
         Wait.until(() ->
                 rows(app, "SELECT * FROM system:logs").toString().contains("refuse the change of document 2 in jobs"));
@@ -102,6 +103,7 @@ final class RefusalsTest {
 
     @Test
     void a_refused_insert_shows_the_start_value_of_its_counter_and_can_be_deleted() {
+        run(WARN);
         run("ALTER SYSTEM SET schema = 'COLLECTION jobs (stock COUNTER)'");
         run("INSERT INTO jobs DOCUMENTS ({'_id': 3, 'stock': 100})");
         run("UPDATE jobs SET stock = stock - 5 WHERE _id = 3");
@@ -112,7 +114,6 @@ final class RefusalsTest {
 
     @Test
     void every_forbidden_mutation_fails_whole_and_local_ones_are_exempt() {
-        run(FAIL);
         String before = run("SELECT * FROM jobs");
         List.of(
                         "UPDATE jobs SET price = 1",
@@ -120,7 +121,6 @@ final class RefusalsTest {
                         "UPDATE jobs APPLY minutes INCREMENT BY 1",
                         "PROFILE DELETE FROM jobs",
                         "INSERT INTO jobs DOCUMENTS ({'price': 1})",
-                        "INSERT INTO jobs INITIAL DOCUMENTS ({'_id': 3})",
                         "INSERT INTO jobs SELECT _id, 1 AS price FROM jobs ON ID CONFLICT DO UPDATE_LOCAL_DIFF")
                 .forEach(this::assertDenied);
         assertThatThrownBy(() ->
@@ -141,7 +141,6 @@ final class RefusalsTest {
         logIn("ann", "true", "_id == 1", 2);
         Wait.until(() -> !app.getAuth().getStatus().isAuthenticated());
         restart(folder);
-        run(FAIL);
         assertDenied("DELETE FROM jobs WHERE _id = 2");
         run("UPDATE jobs SET done = true WHERE _id = 1");
         assertThat(run(FIELDS)).isEqualTo("[{fields:{done:true}}]");
@@ -170,8 +169,7 @@ final class RefusalsTest {
         List.of(
                         "UPDATE jobs APPLY minutes INCREMENT BY 1",
                         "UPDATE jobs APPLY CHANGES FROM {'price': 90} TO {'price': 1} WHERE _id = 1",
-                        "INSERT INTO jobs DOCUMENTS ({'price': 1})",
-                        "INSERT INTO jobs INITIAL DOCUMENTS ({'_id': 3})")
+                        "INSERT INTO jobs DOCUMENTS ({'price': 1})")
                 .forEach(this::assertDenied);
         assertThatThrownBy(() -> transaction("DELETE FROM jobs WHERE _id = 1"))
                 .hasMessageContaining("nobody is logged in, and logged_out_writes is 'FAIL'");
@@ -181,7 +179,8 @@ final class RefusalsTest {
 
         logIn("ben", "true", "_id == 2");
         restart(folder);
-        run("UPDATE jobs SET done = true WHERE _id = 1"); // forbidden_writes only warns
+        run(WARN);
+        run("UPDATE jobs SET done = true WHERE _id = 1");
         app.getStore()
                 .transaction(transaction -> {
                     transaction
@@ -216,7 +215,6 @@ final class RefusalsTest {
                 "EVICT FROM $c x WHERE NOT subscribed(x)",
                 "DELETE FROM system:undelivered WHERE document_id = $i");
         logIn("ann", "_id > 0", "_id < 4");
-        run(FAIL);
         for (int seed = 0; seed < (Boolean.getBoolean("ibid.long") ? 100 : 6); seed++) {
             Random random = new Random(seed);
             rows(
@@ -371,6 +369,7 @@ final class RefusalsTest {
 
     @Test
     void a_write_between_two_users_does_not_reveal_the_delivered_values_of_the_first() {
+        run(WARN);
         write("UPDATE jobs SET note = 'private' WHERE _id = 1").join();
         run(KIOSK);
         app.getAuth().logout();
@@ -426,6 +425,7 @@ final class RefusalsTest {
 
     @Test
     void strict_mode_shows_and_gives_up_work_whose_id_is_an_object() {
+        run(WARN);
         run("ALTER SYSTEM SET dql_strict_mode = true");
         run("INSERT INTO prices DOCUMENTS ({'_id': {'job': 1}, 'eur': 5})");
         assertThat(run("DELETE FROM system:undelivered RETURNING document_id, fields"))

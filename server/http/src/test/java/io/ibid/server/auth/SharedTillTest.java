@@ -168,6 +168,7 @@ final class SharedTillTest {
 
     @Test
     void a_refused_write_does_not_borrow_the_rights_of_the_next_user_who_can_discard_it() {
+        rows(till, "ALTER SYSTEM SET forbidden_writes = 'WARN'");
         rows(till, "UPDATE menu SET price = 1 WHERE _id = 'tea'");
         awaitUndelivered("change,visible,permissionDenied,ann");
 
@@ -193,6 +194,7 @@ final class SharedTillTest {
         AtomicInteger observed = new AtomicInteger();
         till.store.registerObserver(
                 "SELECT * FROM menu", result -> observed.set(result.getItems().size()));
+        rows(till, "ALTER SYSTEM SET forbidden_writes = 'WARN'");
         rows(till, "DELETE FROM menu WHERE _id = 'pie'");
         rows(till, "UPDATE menu SET price = 1 WHERE _id = 'tea'");
         CompletableFuture<Void> later = order("north");

@@ -61,7 +61,7 @@ final class SharingPatternTest {
         assertThat(ann.rows(JOBS)).containsExactly("Paris", "Oslo");
 
         bob.assertForbidden(SHARE, Map.of());
-        bob.rows("ALTER SYSTEM RESET forbidden_writes");
+        bob.rows("ALTER SYSTEM SET forbidden_writes = 'WARN'");
         bob.write(SHARE);
         bob.await(REFUSED, "members");
 

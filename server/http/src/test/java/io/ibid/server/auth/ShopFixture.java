@@ -65,6 +65,7 @@ final class ShopFixture {
         till.sync.registerSubscription("SELECT * FROM menu");
         till.sync.start();
         Wait.until(() -> rows(till, "SELECT * FROM menu").size() == 2);
+        rows(till, "ALTER SYSTEM SET forbidden_writes = 'WARN'");
         rows(till, "UPDATE menu SET price = 1 WHERE _id = 'tea'");
         rows(till, "DELETE FROM menu WHERE _id = 'pie'");
         Wait.until(() -> rows(till, "SELECT * FROM system:sync_degradations").size() == 2);

@@ -68,7 +68,6 @@ final class Workplace implements AutoCloseable {
     UserApp appOf(String user, String serverUrl) {
         UserApp app = new UserApp(ShopFixture.till(folder.resolve("app" + apps.size()), serverUrl));
         apps.add(app);
-        app.rows("ALTER SYSTEM SET forbidden_writes = 'FAIL'");
         collections.forEach(name -> app.ditto.sync.registerSubscription("SELECT * FROM " + name));
         var auth = app.ditto.getAuth();
         var login = auth.login(user, "shops").toCompletableFuture().join();

@@ -138,6 +138,7 @@ final class UndeliveredBlobs {
         References.first(newest.image(), id, DocumentKey::isUserCollection, document -> {
             Record record = newest.recordOrRetained(document);
             if (record != null
+                    && !record.isLocalSeed()
                     && accepts.test(document)
                     && entries.get(id, document) == null
                     && !ReferenceTrust.isUnconfirmed(newest.image(), id, document)) {

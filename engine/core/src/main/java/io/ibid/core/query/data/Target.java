@@ -3,6 +3,7 @@ package io.ibid.core.query.data;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,16 @@ public interface Target {
      */
     @Nullable
     DocumentId insert(String collection, Value.Struct document, Typing typing, Conflict policy, boolean initial);
+
+    /**
+     * Inserts an INITIAL document as {@link #insert} does.
+     *
+     * @param maySync tells by the document's id whether other peers may get it. Otherwise it stays on this device
+     */
+    default @Nullable DocumentId seed(
+            String collection, Value.Struct document, Typing typing, Predicate<DocumentId> maySync) {
+        throw new AssertionError("only a store's transaction can keep a document local");
+    }
 
     /**
      * Changes fields of one visible document.

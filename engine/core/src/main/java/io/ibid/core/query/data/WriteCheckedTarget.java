@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** A transaction that checks each INSERT, UPDATE and DELETE against write permissions. Confined to one statement. */
 public class WriteCheckedTarget implements Target {
     final Target target;
-    private final BiPredicate<String, DocumentId> mayWrite;
+    final BiPredicate<String, DocumentId> mayWrite;
     private final UnaryOperator<String> lack;
     private final boolean fails;
     private final List<Warning> forbidden = new ArrayList<>(0);
@@ -128,8 +128,7 @@ public class WriteCheckedTarget implements Target {
     private void warn(String collection, DocumentId id) {
         forbidden.add(new Warning(
                 id.value(),
-                "Other peers will refuse the change of " + named(collection, id) + ": " + lack.apply("it")
-                        + ". With forbidden_writes = 'FAIL', such a write fails instead"));
+                "Other peers will refuse the change of " + named(collection, id) + ": " + lack.apply("it")));
     }
 
     static String named(String collection, DocumentId id) {

@@ -10,6 +10,7 @@ import io.ibid.core.crdt.HiddenStarts;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.LateEdits;
+import io.ibid.core.crdt.LocalSeed;
 import io.ibid.core.crdt.MergeOutcome;
 import io.ibid.core.crdt.MergedEvents;
 import io.ibid.core.crdt.Mistake;
@@ -351,7 +352,7 @@ public final class Apply {
     private void merge(int collection, Change.Write write) {
         Delta delta = write.delta();
         Record record = base.record(write.key());
-        Document document = record == null || write.evicted() != null ? new Document() : record.document();
+        Document document = record == null || write.evicted() != null ? new Document() : mergeable(record);
         if (!document.applicable(delta)) {
             throw new AssertionError(
                     "a local change of " + write.key() + " builds on another state than " + document.vv());
@@ -492,7 +493,13 @@ public final class Apply {
 
     private Held load(DocumentKey key) {
         Record record = base.record(key);
-        return record == null ? absent(key) : new Held(record, record.document(), false, 0, null);
+        return record == null ? absent(key) : new Held(record, mergeable(record), false, 0, null);
+    }
+
+    /** Returns the document into which a delta is merged. Any delta replaces a local seed. */
+    private static Document mergeable(Record record) {
+        Document document = record.document();
+        return LocalSeed.is(document.vv()) ? new Document() : document;
     }
 
     /**

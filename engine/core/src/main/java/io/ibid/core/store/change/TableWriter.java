@@ -152,8 +152,9 @@ final class TableWriter {
             firstArrivals.write(collection, before, pending, commit);
         }
         references(collection, key, before, after.mayHaveTokens() ? pending : null);
+        boolean addsWork = stub != null && !(after.mayHaveTokens() && pending.isLocalSeed());
         new UndeliveredBlobTable(base)
-                .write(batch, stub == null ? 0 : commit, References.of(before), before, pending, after.mayHaveTokens());
+                .write(batch, addsWork ? commit : 0, References.of(before), before, pending, after.mayHaveTokens());
         expiry(collection, id, before, after);
         count(collection, before == null ? 0 : before.flags(), after.flags());
         updateEviction(collection, id, before, stub, vv);

@@ -90,8 +90,8 @@ public final class LoginDecision {
     Transaction transaction(Head head) {
         return head.transaction(new WriteSettings(
                 ReadSettings.SHOWN,
-                WriteSettings.STANDARD.softBytesMax(),
-                WriteSettings.STANDARD.hardBytesMax(),
+                /* softBytesMax= */ Long.MAX_VALUE,
+                /* hardBytesMax= */ Long.MAX_VALUE,
                 HintFields.NONE,
                 new Retention(Long.MAX_VALUE, delivery)));
     }
@@ -132,10 +132,22 @@ public final class LoginDecision {
                 puts.add(rulesSince(
                         rules == null && !hasSynced ? 0 : head.commitId(), rules != null && rules.hidesFormerUser()));
             }
-            return write(head, puts);
+            return keepForbiddenSeedsLocal(head, puts);
         }
         long leftAt = Math.min(former.loggedOutAt(), Math.min(lastCommitMax, head.commitId()));
         return changeUser(head, former, leftAt, LoginTable.LOGGED_IN, sets, puts);
+    }
+
+    /** Returns the change that writes the puts, and keeps the seeds local that this login may not deliver. */
+    private Change keepForbiddenSeedsLocal(Head head, List<SidePut> puts) {
+        List<DocumentKey> seeds = ForbiddenSeeds.find(head.newest(), delivery, permissions, 0);
+        if (seeds.isEmpty()) {
+            return write(head, puts);
+        }
+        Transaction transaction = transaction(head);
+        seeds.forEach(transaction::keepSeedLocal);
+        puts.forEach(transaction::put);
+        return transaction.sealAsCommit();
     }
 
     /** An incomplete set must spare no document while some may be the former user's. */
@@ -202,6 +214,7 @@ public final class LoginDecision {
         Image image = head.image();
         Transaction transaction = transaction(head);
         hideWork(head, transaction, leftAt);
+        ForbiddenSeeds.find(head.newest(), delivery, permissions, leftAt).forEach(transaction::keepSeedLocal);
         Stubs.forEachWithCopy(image, key -> {
             if (!permissions.mayRead(key.collection(), key.id())) {
                 transaction.dropStubCopy(key); // an INSERT of this id would show the copy's values

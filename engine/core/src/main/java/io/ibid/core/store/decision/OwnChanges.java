@@ -56,7 +56,7 @@ public final class OwnChanges {
             return false; // the origin has the whole document
         }
         if (!entry.isReceived() || delivery.answersForAllAuthors()) {
-            return true;
+            return !record.isLocalSeed();
         }
         // Until a restored store's inherited commits are delivered, any event may be from one of its former actors.
         long commit = Math.max(newestOwnCommit(record, entry), inheritedUpTo());

@@ -3,6 +3,7 @@ package io.ibid.core.store.decision;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.LocalSeed;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Edited;
@@ -151,6 +152,12 @@ final class Pending {
             return image.pending(key, now);
         }
         return evicted == null ? base : null;
+    }
+
+    /** Returns whether the document is a {@link LocalSeed}, with the transaction's writes. */
+    boolean isLocalSeed(Image image) {
+        Encoded now = encoded;
+        return now == null ? LocalSeed.is(before()) : image.pending(key, now).isLocalSeed();
     }
 
     /** Returns the document's stub, apart from what the transaction has written. */

@@ -129,7 +129,7 @@ final class Retainer {
     /** Whether the stored document, as the transaction sees it, has a change that a remote peer still needs. */
     boolean isUndelivered(Pending pending) {
         return pending.isChanged()
-                ? retention.delivery().isExpected(pending.key.collection())
+                ? retention.delivery().isExpected(pending.key.collection()) && !pending.isLocalSeed(image)
                 : pending.base != null && own.isUndelivered(pending.base);
     }
 

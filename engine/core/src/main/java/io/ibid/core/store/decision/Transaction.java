@@ -186,13 +186,15 @@ public final class Transaction implements Target {
     @Override
     public @Nullable DocumentId insert(
             String collection, Value.Struct document, Typing typing, Conflict policy, boolean initial) {
+        if (initial) {
+            return seed(collection, document, typing, any -> true);
+        }
         WideValue.check(document, typing, settings);
         Value given = document.get(DocumentRow.ID);
-        DocumentId id = given instanceof Value.Missing ? head.generateId() : DocumentId.of(given);
-        DocumentKey key = new DocumentKey(collection, id);
-        Pending pending = load(key);
-        if (initial) {
-            return insertInitial(pending, document, new TypedFields(typing)) ? id : null;
+        DocumentId id = idOf(given);
+        Pending pending = load(new DocumentKey(collection, id));
+        if (policy == Conflict.UPDATE || policy == Conflict.UPDATE_LOCAL_DIFF) {
+            adoptLocalSeed(pending);
         }
         Record known = pending.record(image);
         Record record = known != null && known.isVisible(hideHusks()) ? known : null;
@@ -311,14 +313,57 @@ public final class Transaction implements Target {
         return true;
     }
 
-    private boolean insertInitial(Pending pending, Value.Struct document, TypedFields fields) {
+    private DocumentId idOf(Value given) {
+        return given instanceof Value.Missing ? head.generateId() : DocumentId.of(given);
+    }
+
+    @Override
+    public @Nullable DocumentId seed(
+            String collection, Value.Struct document, Typing typing, Predicate<DocumentId> maySync) {
+        WideValue.check(document, typing, settings);
+        DocumentId id = idOf(document.get(DocumentRow.ID));
+        Pending pending = load(new DocumentKey(collection, id));
         InitialContent content = new InitialContent();
-        fields.insert(content, document);
+        new TypedFields(typing).insert(content, document);
+        boolean isLocal = !maySync.test(id);
+        if (!isLocal && pending.isLocalSeed(image)) {
+            discard(pending);
+        }
+        return writeSeed(pending, content, isLocal) ? id : null;
+    }
+
+    /** Turns a local seed into an ordinary INITIAL document, because a write is about to build on it. */
+    private void adoptLocalSeed(Pending pending) {
+        if (pending.isLocalSeed(image)) {
+            rewriteSeed(pending, /* isLocal= */ false);
+        }
+    }
+
+    /** Turns a stored INITIAL document that nothing has changed into a local seed. */
+    void keepSeedLocal(DocumentKey key) {
+        rewriteSeed(load(key), /* isLocal= */ true);
+        sidePuts.addAll(retainer.contentRemovals(key, retainer.presentUser(), any -> true));
+    }
+
+    private void rewriteSeed(Pending pending, boolean isLocal) {
+        InitialContent content = InitialContent.of(pending.document(image));
+        discard(pending);
+        writeSeed(pending, content, isLocal);
+    }
+
+    /** Evicts a seed, which leaves nothing to retain. */
+    private void discard(Pending seed) {
+        note(seed);
+        seed.evict(
+                seed.base == null || seed.evicted() != null ? seed.evicted() : new Change.Evict(seed.key, seed.stub()));
+    }
+
+    private boolean writeSeed(Pending pending, InitialContent content, boolean isLocal) {
         // The event is the same for every writer, so a discarded version is no reason for a new author.
         Dot dot = new Dot(HybridClock.timeFor(pending.before(), tick()), epochAuthor.actor(opening));
         Document target = pending.document(image);
         Edit edit = target.edit(dot, pending.before());
-        if (!edit.initial(pending.key.collection(), pending.key.id(), content)) {
+        if (!(isLocal ? edit.localSeed(content) : edit.initial(pending.key.collection(), pending.key.id(), content))) {
             return false;
         }
         note(pending);
@@ -329,6 +374,7 @@ public final class Transaction implements Target {
     @Override
     public boolean update(String collection, DocumentId id, List<Modification> given, Typing typing) {
         Pending pending = load(new DocumentKey(collection, id));
+        adoptLocalSeed(pending);
         Record record = pending.record(image);
         if (record == null || !record.isVisible(hideHusks())) {
             return false;
@@ -379,6 +425,7 @@ public final class Transaction implements Target {
     @Override
     public boolean delete(String collection, DocumentId id) {
         Pending pending = load(new DocumentKey(collection, id));
+        adoptLocalSeed(pending);
         Record record = pending.record(image);
         if (record == null || !record.isVisible(hideHusks())) {
             return false;
@@ -499,7 +546,9 @@ public final class Transaction implements Target {
     void hide(DocumentKey key, boolean isInDoubt) {
         Pending pending = load(key);
         Record record = Objects.requireNonNull(pending.base);
-        Document copy = isInDoubt ? retainer.retain(pending, record) : retainer.copyOf(pending, record);
+        Document copy = isInDoubt && !record.isLocalSeed()
+                ? retainer.retain(pending, record)
+                : retainer.copyOf(pending, record);
         if (copy != null) {
             Record earlier = retainer.earlierCopy(pending);
             sidePuts.add(
@@ -746,6 +795,7 @@ public final class Transaction implements Target {
             if (pending != null
                     && entry != null
                     && pending.isChanged()
+                    && !pending.isLocalSeed(image)
                     && References.of(pending.record(image)).contains(token.id())) {
                 sidePuts.addAll(entry.puts());
             }

@@ -58,7 +58,7 @@ public record ChangeValue(
      * result is too high.
      */
     public long lastOwnCommit(Record record) {
-        return ownCommit > 0 || isReceived() ? ownCommit : record.commit();
+        return ownCommit > 0 || isReceived() || record.isLocalSeed() ? ownCommit : record.commit();
     }
 
     public byte[] encode() {

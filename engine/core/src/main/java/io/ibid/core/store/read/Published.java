@@ -434,6 +434,11 @@ public final class Published implements AutoCloseable {
         }
 
         @Override
+        public DocumentId seed(String collection, Value.Struct document, Typing typing, Predicate<DocumentId> maySync) {
+            throw refused();
+        }
+
+        @Override
         public boolean update(String collection, DocumentId id, List<Modification> modifications, Typing typing) {
             throw refused();
         }

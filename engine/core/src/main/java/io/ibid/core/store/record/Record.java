@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Hint;
+import io.ibid.core.crdt.LocalSeed;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.data.Row;
@@ -214,6 +215,10 @@ public final class Record {
     }
 
     /** Returns the version vector, without decoding the rest of the metadata. */
+    public boolean isLocalSeed() {
+        return LocalSeed.is(vv());
+    }
+
     public VersionVector vv() {
         return Corruption.read(storedKey, () -> tail().vv());
     }

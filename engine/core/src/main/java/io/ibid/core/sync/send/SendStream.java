@@ -146,7 +146,9 @@ final class SendStream {
     void append(DocumentKey key, Record record, Known base, Delivery delivery) {
         // Only the live lane settles a repair: the next ACK may not cover a backfill.
         boolean isRepair = isLive() && context.repairs().markSent(key);
-        if (checkAccess(key) || (isRepair && Ablation.REPAIR_OUT_OF_SCOPE.isOn())) {
+        if (record.isLocalSeed()) {
+            context.setAside().clearUnlessRetained(key);
+        } else if (checkAccess(key) || (isRepair && Ablation.REPAIR_OUT_OF_SCOPE.isOn())) {
             appendWithSignature(record, base, push != Push.EAGER && delivery == Delivery.DIGEST_IF_LAZY);
         } else {
             context.setAside().onSent(key, number); // the CUT reports that it is withheld, and its ACK clears it
