@@ -1,6 +1,7 @@
 import io.ibid.Ditto;
 import io.ibid.DittoAuthenticationProvider;
 import io.ibid.DittoConfig;
+import io.ibid.DittoException;
 import io.ibid.DittoFactory;
 import io.ibid.DittoQueryResult;
 import java.io.IOException;
@@ -169,9 +170,13 @@ public final class Tasks {
         String title = ask("Title", read.title());
         boolean done = ask("Done", read.done() ? "yes" : "no").matches("(?i)y(es)?");
         Task edited = new Task(read._id(), title, done);
-        ditto.store.execute(
-                "UPDATE tasks APPLY CHANGES FROM :read TO :edited WHERE _id = :id",
-                Map.of("read", read, "edited", edited, "id", read._id()));
+        try {
+            ditto.store.execute(
+                    "UPDATE tasks APPLY CHANGES FROM :read TO :edited WHERE _id = :id",
+                    Map.of("read", read, "edited", edited, "id", read._id()));
+        } catch (DittoException failure) {
+            reader.printAbove("\"" + title + "\" was not saved: " + failure.getMessage());
+        }
     }
 
     private String ask(String field, String value) {

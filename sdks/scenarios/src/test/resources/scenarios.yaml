@@ -123,6 +123,26 @@
     - {resave: SELECT * FROM things, statement: INSERT INTO things DOCUMENTS (:doc) ON ID CONFLICT DO UPDATE}
     - {execute: SELECT price / qty AS unit FROM things, ok: {rows: [{unit: 2.5}]}}
 
+- name: a save keeps the value that it has not read, and returns what it could not apply
+  steps:
+    - open: till
+    - execute: "ALTER SYSTEM SET schema = 'COLLECTION lists (title STRING, items LIST (text STRING))'"
+    - execute: "INSERT INTO lists DOCUMENTS ({'_id': 'l', 'title': 'tea', 'items': []})"
+    - execute: UPDATE lists APPLY CHANGES FROM :read TO :edited WHERE _id = 'l' RETURNING unsaved() AS unsaved
+      args:
+        read: {title: milk, items: [{_id: a, text: valve}]}
+        edited: {title: oat milk, items: [{_id: a, text: new valve}]}
+      ok: {ids: [l], rows: [{unsaved: [{path: [items, a], reason: removed, edited: {_id: a, text: new valve}}]}]}
+    - execute: SELECT items, ARRAY s.value FOR s IN siblings(title) END AS titles FROM lists
+      ok: {rows: [{items: [], titles: [oat milk, tea]}]}
+
+- name: a save fails if its document is gone
+  steps:
+    - open: till
+    - execute: UPDATE lists APPLY CHANGES FROM :read TO :edited WHERE _id = 'l'
+      args: {read: {title: milk}, edited: {title: oat milk}}
+      error: query/execution
+
 - name: an argument of an UPDATE keeps an equal float, and a literal changes its type
   steps:
     - open: till

@@ -389,6 +389,21 @@ class StoreThresholdTest {
     }
 
     @Test
+    void a_save_keeps_a_bounded_number_of_unread_values() {
+        try (Tuning.Scope scope = install(Tuning.production().with(StoreThreshold.UNREAD_SIBLINGS, 1))) {
+            withStore(
+                    store -> {
+                        commit(store, "INSERT INTO c DOCUMENTS ({'n': 1})");
+                        commit(store, "UPDATE c APPLY CHANGES FROM {} TO {'n': 2}");
+                        commit(store, "UPDATE c APPLY CHANGES FROM {} TO {'n': 3}");
+                        commit(
+                                store,
+                                "UPDATE c APPLY CHANGES FROM {} TO {'n': 4} WHERE array_length(siblings(n)) = 2"); // fails otherwise
+                    });
+        }
+    }
+
+    @Test
     void a_tombstone_keeps_only_the_fields_that_fit() {
         try (Tuning.Scope scope = install(Tuning.production())) {
             Value.Struct fields = (Value.Struct) Json.parse("{\"a\":\"" + "x".repeat(64) + "\",\"b\":1}");

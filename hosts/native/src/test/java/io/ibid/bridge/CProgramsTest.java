@@ -70,8 +70,7 @@ class CProgramsTest {
         assertThat(promised).hasSize(3);
         assertThat(CPrograms.command(folder.resolve("cars")).in(folder).output().lines())
                 .containsSubsequence(promised)
-                .contains("buy milk", "0 open tasks", "The order is not delivered: waiting")
-                .doesNotContain("The task is gone");
+                .contains("buy milk", "0 open tasks", "The order is not delivered: waiting");
         assertThat(folder.resolve("copy.jpg")).hasContent("pixels");
     }
 

@@ -154,6 +154,16 @@ final class OrderScreen {
         }
     }
 
+    /** Requires that a save fails, because the user sees no order. */
+    void requireNoDocument(String save, Map<String, Value> arguments) {
+        String error = transaction
+                .run(app.schema(), save, print(Value.Struct.of(arguments)))
+                .error();
+        if (error == null || !error.contains("found no document")) {
+            throw new Violation("save", user + " saves without an order, and gets the error " + error);
+        }
+    }
+
     void evict() {
         history.transcript.add("- " + user + " evicts the order");
         succeed(app, "EVICT FROM orders" + where());

@@ -5,6 +5,7 @@ import io.ibid.simulation.intent.OrderDraft.OrderEdit;
 import io.ibid.simulation.intent.StatementPeer.StatementReply;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -131,23 +132,21 @@ final class OrderUser {
                         draft.replacesHiddenValues());
                 return;
             }
-            StatementReply reply = screen.write(
-                    shown.isEmpty() ? screen.newIntent() : intent,
-                    "UPDATE orders APPLY CHANGES FROM :read TO :edited WHERE _id = :id",
-                    Map.of("read", read, "edited", draft.copy(), "id", Value.of(OrderHistory.ID)),
-                    draft.replacesHiddenValues());
+            String save = "UPDATE orders APPLY CHANGES FROM :read TO :edited WHERE _id = :id";
+            Map<String, Value> arguments =
+                    Map.of("read", read, "edited", draft.copy(), "id", Value.of(OrderHistory.ID));
             if (shown.isEmpty()) {
-                screen.requireWarning("save", reply);
-            } else if (reply.error() == null) {
-                for (String field : List.of("note", "position", "rows")) {
-                    if (intent.entered.containsKey(field)
-                            && !orEmpty(read.get(field)).equals(orEmpty(shown.get(field)))) {
-                        screen.requireWarning("save", reply, field);
-                    }
-                }
-                if (random.nextBoolean()) {
-                    openForm = draft.copy(); // the form stays open
-                }
+                screen.requireNoDocument(save, arguments);
+                return;
+            }
+            // A user does not mean to free a seat that a colleague has given to another guest since the reading.
+            Map<String, Value> before = OrderValues.byPath(read);
+            Map<String, Value> now = OrderValues.byPath(shown);
+            intent.removed.removeIf(
+                    path -> path.startsWith("seats.") && !Objects.equals(before.get(path), now.get(path)));
+            StatementReply reply = screen.write(intent, save, arguments, draft.replacesHiddenValues());
+            if (reply.error() == null && random.nextBoolean()) {
+                openForm = draft.copy(); // the form stays open
             }
         }
 
@@ -179,10 +178,6 @@ final class OrderUser {
     }
 
     /** An empty array that has become absent is no change that a user could miss. */
-    private static Value orEmpty(Value value) {
-        return value instanceof Value.Missing ? Value.Array.EMPTY : value;
-    }
-
     private static List<String> commonLines(Value.Struct order, Value.Struct other) {
         return OrderValues.lineIds(order).stream()
                 .filter(OrderValues.lineIds(other)::contains)

@@ -9,8 +9,11 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
+import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A statement first calls the method for its kind ({@link #insert}, {@link #update}, {@link #delete} or
  * {@link #initial}), and then writes fields. A write replaces all cells in its slot, including those that readers do
- * not see. The event has seen them, so it supersedes them on every replica. Counters are the exception: there each
- * actor has a cell of its own.
+ * not see. The event has seen them, so it supersedes them on every replica. The exceptions are counters, where
+ * each actor has a cell of its own, and the values that the writer chooses to {@link #keep}.
  *
  * <p>The document is changed at once. {@link #delta()} returns the change, for the log and for other replicas.
  */
@@ -38,6 +41,10 @@ public final class Edit implements FieldWriter {
     private @Nullable Creation creation;
 
     private @Nullable Path unsharedStart;
+    private Set<Path> keptFields = Set.of();
+
+    /** Null while the writes replace all cells. */
+    private @Nullable BiPredicate<Path, Value> keptValues;
 
     /** @param epoch the epoch that the counters of concurrent inserts share */
     private record Creation(Dot epoch, boolean existed, Predicate<Path> isDeclaredName) {}
@@ -168,6 +175,18 @@ public final class Edit implements FieldWriter {
 
     // ---- fields
 
+    /**
+     * Lets the following writes leave some values of registers and attachments in place. These keep their dots, so every
+     * replica has the siblings that a concurrent write would have left.
+     *
+     * @param fields the paths whose winning value may stay, and which {@link #unset} leaves alone
+     * @param values selects the values that stay; null for none
+     */
+    public void keep(Set<Path> fields, @Nullable BiPredicate<Path, Value> values) {
+        keptFields = fields;
+        keptValues = values;
+    }
+
     /** Writes EXIST, which states that the document exists. */
     public void exist() {
         write(SlotKey.EXIST, Cell.EXISTS);
@@ -178,7 +197,7 @@ public final class Edit implements FieldWriter {
         if (value instanceof Value.Missing) {
             throw new IllegalArgumentException("MISSING is no content for '" + path + "'");
         }
-        write(slotKey(path, FieldType.REGISTER), new Cell.Register(value));
+        replace(slotKey(path, FieldType.REGISTER), new Cell.Register(value));
     }
 
     @Override
@@ -195,7 +214,7 @@ public final class Edit implements FieldWriter {
 
     @Override
     public void attachment(Path path, Value.Struct token) {
-        write(slotKey(path, FieldType.ATTACHMENT), new Cell.Attachment(token));
+        replace(slotKey(path, FieldType.ATTACHMENT), new Cell.Attachment(token));
     }
 
     @Override
@@ -316,6 +335,9 @@ public final class Edit implements FieldWriter {
      */
     public boolean unset(Path path, @Nullable FieldType type) {
         checkDepth(path);
+        if (keptFields.contains(path)) {
+            return false;
+        }
         Slots slots = document.slots;
         // The slots at the path and below it are adjacent.
         int first = slots.firstFrom(path);
@@ -378,6 +400,39 @@ public final class Edit implements FieldWriter {
             document.reap = document.reap.with(dot);
             document.reapCommit = Arrivals.PENDING;
         }
+    }
+
+    /** Writes a register or an attachment beside the newest of the cells to {@link #keep}. */
+    private void replace(SlotKey key, Cell cell) {
+        BiPredicate<Path, Value> isSelected = keptValues;
+        Slot slot = isSelected == null ? null : document.slots.get(key);
+        if (isSelected == null || slot == null) {
+            write(key, cell);
+            return;
+        }
+        int[] kept = IntStream.range(0, slot.size())
+                .filter(i -> isKept(key.path(), slot, i, isSelected))
+                .toArray();
+        int first = StoreThreshold.UNREAD_SIBLINGS.isExceededBy(kept.length)
+                ? kept.length - (int) StoreThreshold.UNREAD_SIBLINGS.value()
+                : 0;
+        Slot.Builder siblings = new Slot.Builder();
+        for (int i = first; i < kept.length; i++) {
+            siblings.append(slot.dot(kept[i]), slot.cell(kept[i]));
+        }
+        write(key, siblings, cell);
+    }
+
+    /** An event has one cell in a slot, so it cannot keep what an earlier statement of its transaction has written. */
+    private boolean isKept(Path path, Slot slot, int index, BiPredicate<Path, Value> isSelected) {
+        if (slot.dot(index).compareTo(dot) >= 0 || (index == slot.winner() && !keptFields.contains(path))) {
+            return false;
+        }
+        return switch (slot.cell(index)) {
+            case Cell.Register(Value value) -> isSelected.test(path, value);
+            case Cell.Attachment(Value.Struct token) -> isSelected.test(path, token);
+            default -> false;
+        };
     }
 
     private void write(SlotKey key, Cell cell) {

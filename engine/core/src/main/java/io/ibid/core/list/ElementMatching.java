@@ -50,7 +50,8 @@ final class ElementMatching {
         return sources;
     }
 
-    private static int compare(Value a, Value b) {
+    /** Orders elements by their ids, and those without one by their values. */
+    static int compare(Value a, Value b) {
         String first = idOf(a);
         String second = idOf(b);
         if (first != null && second != null) {

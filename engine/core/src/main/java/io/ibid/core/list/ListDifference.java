@@ -8,7 +8,6 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -73,7 +72,7 @@ public final class ListDifference {
                             + "; store them as documents of their own");
         }
         ListDifference difference = new ListDifference(before, after, origin);
-        difference.chooseKeys(distinctIds(list, after), isStored, intent.put());
+        difference.chooseKeys(distinctIds(list, after), isStored, intent);
         if (!difference.place(
                 ElementMatching.staying(difference.sources, i -> intent.moved().contains(difference.keys.get(i))))) {
             difference.placeRun(0, after.size());
@@ -96,7 +95,7 @@ public final class ListDifference {
         return new IbidException(ErrorCode.QUERY_EVALUATION, "The LIST " + list + " " + reason);
     }
 
-    private void chooseKeys(Set<String> taken, Predicate<String> isStored, Collection<Value> put) {
+    private void chooseKeys(Set<String> taken, Predicate<String> isStored, ListIntent intent) {
         ListOrigin byValue = new ListOrigin.Initial();
         for (int i = 0; i < sources.length; i++) {
             String id = ElementMatching.idOf(after.get(i));
@@ -108,7 +107,7 @@ public final class ListDifference {
             } else {
                 sources[i] = ElementMatching.NEW; // also if another element has its key as an id
                 // Peers that put the same value write the same entry.
-                ListOrigin keyOrigin = put.contains(after.get(i)) && !mayHoldList(after.get(i)) ? byValue : origin;
+                ListOrigin keyOrigin = intent.puts(after.get(i)) && !mayHoldList(after.get(i)) ? byValue : origin;
                 String key = keyOrigin.nextKey(after.get(i));
                 while (isStored.test(key) || !taken.add(key)) {
                     key = keyOrigin.nextKey(after.get(i));

@@ -10,9 +10,9 @@ import java.util.List;
  * @param moved the ids that it has passed to {@code array_move}
  * @param put the values that it has passed to {@code array_put}
  * @param appends whether the array has only the elements to append, because the statement has not read the list
- * @param keepsTypes whether the undeclared fields of elements keep their stored types, such as COUNTER
+ * @param isSave whether it is an APPLY CHANGES, which keeps the stored types of undeclared fields and puts each value
  */
-public record ListIntent(Collection<String> moved, Collection<Value> put, boolean appends, boolean keepsTypes) {
+public record ListIntent(Collection<String> moved, Collection<Value> put, boolean appends, boolean isSave) {
     public static final ListIntent NONE = new ListIntent(List.of(), List.of(), false, false);
     public static final ListIntent APPEND = new ListIntent(List.of(), List.of(), true, false);
 
@@ -24,5 +24,10 @@ public record ListIntent(Collection<String> moved, Collection<Value> put, boolea
     /** Returns the intent of an APPLY CHANGES. */
     public static ListIntent ofSave(Collection<String> moved) {
         return new ListIntent(moved, List.of(), false, true);
+    }
+
+    /** Whether peers that add this value concurrently mean the same element. */
+    boolean puts(Value element) {
+        return isSave || put.contains(element);
     }
 }

@@ -3,6 +3,7 @@ package io.ibid.core.list;
 import static io.ibid.core.list.ElementMatching.NEW;
 
 import io.ibid.core.value.Value;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Repeats on a stored list the inserts, removals, moves and edits that lead from a read copy to an edited one. A moved or
- * new element follows its nearest predecessor that is still there. Used once.
+ * new element follows its nearest predecessor that is still there. An element that both sides have
+ * added is there once. Used once.
  */
 public final class ListReplay {
     /** The anchor of the elements that have no predecessor. */
@@ -22,7 +24,7 @@ public final class ListReplay {
         /** Returns the form in which the two copies' elements without an id are compared. */
         Value betweenCopies(Value element);
 
-        /** Returns the form in which a read element without an id is compared with the stored ones. */
+        /** Returns the form in which an element without an id is compared with the stored ones. */
         Value againstStored(Value element);
 
         /** Returns the element to store, or MISSING for none. A list that lacks the element passes MISSING. */
@@ -62,9 +64,11 @@ public final class ListReplay {
     }
 
     private static List<Value> comparable(List<Value> elements, UnaryOperator<Value> form) {
-        return elements.stream()
-                .map(element -> ElementMatching.idOf(element) == null ? form.apply(element) : element)
-                .toList();
+        return elements.stream().map(element -> comparable(element, form)).toList();
+    }
+
+    private static Value comparable(Value element, UnaryOperator<Value> form) {
+        return ElementMatching.idOf(element) == null ? form.apply(element) : element;
     }
 
     /** Returns the stored list with the changes. It repeats an id if the edited copy does. */
@@ -87,19 +91,20 @@ public final class ListReplay {
 
     private void placeEdited() {
         boolean[] stays = ElementMatching.staying(readIndexes, i -> false);
-        Map<String, Integer> arrived = arrivedIds();
+        int[] indexes = storedIndexesOfEdited();
+        int[] successors = stayingSuccessors(stays, indexes);
         int anchor = FRONT;
         for (int i = 0; i < edited.size(); i++) {
-            String id = ElementMatching.idOf(edited.get(i));
-            Integer sameId = id == null ? null : arrived.remove(id);
-            int index = readIndexes[i] != NEW ? storedIndexes[readIndexes[i]] : sameId == null ? NEW : sameId;
+            int index = indexes[i];
             Value merged = rules.merge(elementAt(read, readIndexes[i]), edited.get(i), elementAt(stored, index));
-            if (stays[i]) {
+            boolean hasArrivedInPlace = readIndexes[i] == NEW && anchor < index && index < successors[i];
+            if (stays[i] || hasArrivedInPlace) {
                 replace(index, merged);
                 anchor = index == NEW ? anchor : index;
             } else {
                 replace(index, Value.MISSING);
                 followers.computeIfAbsent(anchor, any -> new ArrayList<>()).add(merged);
+                String id = ElementMatching.idOf(edited.get(i));
                 if (id != null && index != NEW) {
                     rules.moved(id);
                 }
@@ -107,17 +112,37 @@ public final class ListReplay {
         }
     }
 
-    /** Returns the indexes of the stored elements that the read copy lacks, by their ids. */
-    private Map<String, Integer> arrivedIds() {
+    /** Returns the index in {@link #stored} of each edited element. A new one matches an equal one that has arrived. */
+    private int[] storedIndexesOfEdited() {
         boolean[] wasRead = marks(storedIndexes, stored.size());
-        Map<String, Integer> arrived = new TreeMap<>();
+        Map<Value, ArrayDeque<Integer>> arrived = new TreeMap<>(ElementMatching::compare);
         for (int i = 0; i < stored.size(); i++) {
-            String id = ElementMatching.idOf(stored.get(i));
-            if (id != null && !wasRead[i]) {
-                arrived.put(id, i);
+            if (!wasRead[i]) {
+                arrived.computeIfAbsent(comparable(stored.get(i), rules::againstStored), any -> new ArrayDeque<>(1))
+                        .add(i);
             }
         }
-        return arrived;
+        int[] indexes = new int[edited.size()];
+        for (int i = 0; i < indexes.length; i++) {
+            if (readIndexes[i] != NEW) {
+                indexes[i] = storedIndexes[readIndexes[i]];
+            } else {
+                ArrayDeque<Integer> equal = arrived.get(comparable(edited.get(i), rules::againstStored));
+                indexes[i] = equal == null || equal.isEmpty() ? NEW : equal.remove();
+            }
+        }
+        return indexes;
+    }
+
+    /** Returns, for each edited element, the stored index of the next one that stays in its place. */
+    private int[] stayingSuccessors(boolean[] stays, int[] indexes) {
+        int[] successors = new int[indexes.length];
+        int next = stored.size();
+        for (int i = indexes.length - 1; i >= 0; i--) {
+            successors[i] = next;
+            next = stays[i] && indexes[i] != NEW ? indexes[i] : next;
+        }
+        return successors;
     }
 
     private List<Value> result() {

@@ -10,6 +10,8 @@ public enum StoreThreshold implements Threshold {
     LIST_ELEMENTS(Range.limit(10_000)),
     /** A write renumbers a list if a position would have more numbers. */
     LIST_POSITION_NUMBERS(Range.limit(64)),
+    /** A save keeps this many of the values in a field that it has not read, counted from the newest. */
+    UNREAD_SIBLINGS(Range.limit(16)),
     /** The most actors in the version vector of a document; a deletion may exceed it. */
     DOCUMENT_ACTORS(Range.limit(65_536)),
     /** From this many actors on, a change of the document causes a warning. */

@@ -3,14 +3,24 @@ package io.ibid.core.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.query.plan.StatementOptions;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code APPLY CHANGES} makes of a read, an edited and a stored value. */
 class SaveTest {
     private static final String TOKEN = "{'id':'" + "A".repeat(43) + "','len':1,'metadata':{}}";
+
+    /** Leaves out the positions of an element that two peers have inserted. */
+    private static final String CONFLICTS = """
+            SELECT ARRAY (ARRAY v.value FOR v IN f.`values` END)
+                FOR f IN ifmissing(conflicts(c), []) WHEN NOT array_contains(f.path, 'at') END FROM c""";
 
     private static String save(String read, String edited) {
         return "UPDATE c APPLY CHANGES FROM {'items': " + read + "} TO {'items': " + edited + "} WHERE _id = 1";
@@ -23,18 +33,20 @@ class SaveTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            # type | read | edited | stored | result | conflict
+            # type | read | edited | stored | result | the field in the warning
             STRING | 'a' | 'a' | 'b' | 'b' |
-            STRING | 'a' | 'c' | 'b' | 'c' | items
+            STRING | 'a' | 'c' | 'b' | 'c' |
             STRING | 'a' | 'b' | 'b' | 'b' |
             STRING | 'a' | MISSING | 'a' | MISSING |
-            STRING | 'a' | NULL | 'b' | null | items
-            STRING | 'a' | 'c' | MISSING | 'c' | items
+            STRING | 'a' | MISSING | 'b' | 'b' | items
+            STRING | '2026-03-15T10:30:45.000Z' | MISSING | '2026-03-15T11:30:45+01:00' | MISSING |
+            STRING | 'a' | NULL | 'b' | null |
+            STRING | 'a' | 'c' | MISSING | 'c' |
             STRING | '' | 'c' | MISSING | 'c' |
             STRING | MISSING | NULL | 'b' | 'b' |
             NUMBER | 10.0 | 10 | 7 | 7 |
-            ARRAY | [1] | [1,2] | [1,3] | [1,2] | items
-            REGISTER | {'a':1} | {'a':2} | {'a':1,'b':1} | {'a':2} | items
+            ARRAY | [1] | [1,2] | [1,3] | [1,2] |
+            REGISTER | {'a':1} | {'a':2} | {'a':1,'b':1} | {'a':2} |
             COUNTER | 10 | 11.0 | 15 | 16 |
             COUNTER | NULL | 2 | 5 | 7 |
             COUNTER | MISSING | 0 | MISSING | 0 |
@@ -47,7 +59,7 @@ class SaveTest {
             COUNTER | 10 | MISSING | MISSING | MISSING |
             PN_COUNTER | 1.5 | 2 | 4 | 4.5 |
             MAP | {'a':1,'b':1} | {'a':2} | {'a':1,'b':1,'c':1} | {'a':2,'c':1} |
-            MAP | {'a':{'b':1}} | {'a':{'b':2}} | {'a':{'b':3}} | {'a':{'b':2}} | items.a.b
+            MAP | {'a':{'b':1}} | {'a':{'b':2}} | {'a':{'b':3}} | {'a':{'b':2}} |
             MAP | {'a':1} | MISSING | {'a':1,'c':1} | {'c':1} |
             MAP | {'a':1} | NULL | {'a':1} | MISSING |
             MAP | {'a':1} | {} | {'a':1} | {} |
@@ -56,9 +68,11 @@ class SaveTest {
             MAP | {'a':{'b':1}} | {'a':'text'} | {'a':{'b':1}} | {'a':'text'} |
             MAP OF COUNTER | {} | {'a':1} | {'a':1} | {'a':2} |
             (a INTEGER REQUIRED, b INTEGER) | {'a':1} | MISSING | {'a':1,'b':1} | MISSING | items
-            (a INTEGER REQUIRED, b INTEGER) | {'a':1} | {'a':1,'b':2} | MISSING | {'a':1,'b':2} | items
-            MAP OF (n COUNTER) | {'x':{'n':2}} | {'x':{'n':1}} | {} | {'x':{'n':1}} | items.x
-            MAP OF (n COUNTER) | {'x':{'n':2}} | {} | {'x':{'n':1}} | {} | items.x
+            (a INTEGER REQUIRED, b INTEGER) | {'a':1,'b':1} | MISSING | {'a':2,'b':1} | {'a':2,'b':1} | items
+            (a INTEGER REQUIRED, b INTEGER) | {'a':1} | {'a':1,'b':2} | MISSING | MISSING | items
+            (a INTEGER REQUIRED, b INTEGER) | {'a':1,'b':1} | {'a':2,'b':1} | MISSING | {'a':2,'b':1} |
+            MAP OF (n COUNTER) | {'x':{'n':2}} | {'x':{'n':1}} | {} | {'x':{'n':1}} |
+            MAP OF (n COUNTER) | {'x':{'n':2}} | {} | {'x':{'n':1}} | {'x':{'n':1}} | items.x
             LIST | [A,B] | [A,B,C] | [A,B,D] | [A,B,C,D] |
             LIST | [A,B] | [B] | [D,A,B] | [D,B] |
             LIST | [A,B,C] | [C,A,B] | [A,D,B,C] | [C,A,D,B] |
@@ -66,7 +80,7 @@ class SaveTest {
             LIST | [A,B,C] | [A,D,B,C] | [C,B,A] | [C,B,A,D] |
             LIST | [A,B,C] | [C,A,B] | [A,B] | [A,B] |
             LIST | [A] | [A{'x':1}] | [A{'y':1}] | [A{'x':1,'y':1}] |
-            LIST | [A] | [A{'x':1}] | [A{'x':2}] | [A{'x':1}] | items["A"].x
+            LIST | [A] | [A{'x':1}] | [A{'x':2}] | [A{'x':1}] |
             LIST | [A] | [A{'x':1}] | [] | [] | items["A"]
             LIST | [A] | [] | [A{'x':1}] | [] | items["A"]
             LIST | [A] | [] | [] | [] |
@@ -81,6 +95,11 @@ class SaveTest {
             LIST | [{'x':1}] | [{'n':0,'x':1}] | [{'x':1}] | [{'n':0,'x':1}] |
             LIST | [{'x':1}] | [{'x':2}] | [{'x':3}] | [{'x':2},{'x':3}] | items
             LIST (n COUNTER) | [A{'n':1}] | [A{'n':2}] | [A{'n':2}] | [A{'n':3}] |
+            LIST (n COUNTER) | [] | [A{'n':2},B] | [A{'n':2}] | [A{'n':2},B] |
+            LIST (n COUNTER) | [] | [A{'n':2}] | [A{'n':3}] | [A{'n':2}] | items["A"].n
+            LIST | [A] | [A,B] | [A,C,B] | [A,C,B] |
+            LIST | [A] | [B,A] | [A,B] | [B,A] |
+            LIST | ['x'] | ['x','y','y'] | ['x','z','y'] | ['x','z','y','y'] |
             LIST (s LIST) | [A{'s':[]}] | [A{'s':[B]}] | [A{'s':[C]}] | [A{'s':[B,C]}] |
             """)
     void a_save_writes_only_what_the_user_has_changed(
@@ -115,6 +134,154 @@ class SaveTest {
         assertThat(two.warnings).isEmpty();
         one.syncWith(two);
         assertThat(one.items()).isEqualTo(two.items()).isEqualTo(elements(result));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            # type | read | the other's edit | the user's edit | result | the values of each conflict
+            STRING | 'a' | 'b' | 'c' | 'c' | [['c','b']]
+            STRING | MISSING | 'b' | 'c' | 'c' | [['c','b']]
+            STRING | 'a' | 'b' | NULL | null | [[null,'b']]
+            STRING | 'a' | NULL | 'c' | 'c' | [['c',null]]
+            STRING | 'a' | 'b' | MISSING | 'b' | []
+            STRING | 'a' | MISSING | 'c' | 'c' | []
+            STRING | 'a' | 'c' | 'c' | 'c' | []
+            ARRAY | [1] | [1,2] | [1,3] | [1,3] | [[[1,3],[1,2]]]
+            MAP | {'a':1,'b':1} | {'a':2,'b':1} | {'a':3,'b':3} | {'a':3,'b':3} | [[3,2]]
+            MAP | {'a':1,'b':1} | {'a':2,'b':1} | MISSING | {'a':2} | []
+            MAP | {'a':1,'b':1} | MISSING | {'a':2,'b':1} | {'a':2} | []
+            MAP | {'a':1} | {'a':{'b':1}} | {'a':2} | {'a':2} | [[2,{'b':1}]]
+            (a INTEGER REQUIRED, b INTEGER) | {'a':1} | MISSING | {'a':1,'b':2} | MISSING | []
+            (a INTEGER REQUIRED, b INTEGER) | {'a':1} | {'a':1,'b':2} | MISSING | MISSING | []
+            LIST | [A{'x':1},B] | [A{'x':2},B] | [B,A{'x':3}] | [B,A{'x':3}] | [[3,2]]
+            LIST | [A{'x':1}] | [A{'x':2}] | [A] | [A{'x':2}] | []
+            LIST | [A{'x':1}] | [A{'x':{'y':1}}] | [A{'x':3}] | [A{'x':3}] | [[3,{'y':1}]]
+            LIST | [A{'x':1}] | [] | [A{'x':3}] | [] | []
+            LIST | [A{'x':1}] | [A{'x':2}] | [] | [] | []
+            LIST | [] | [A{'x':2}] | [A{'x':3}] | [A{'x':3}] | [[3,2]]
+            LIST (n COUNTER) | [] | [A{'n':2}] | [A{'n':2}] | [A{'n':2}] | []
+            LIST (n COUNTER) | [] | [A{'n':2}] | [A{'n':5}] | [A{'n':5}] | []
+            LIST OF STRING | ['x'] | ['x','urgent'] | ['x','urgent'] | ['x','urgent'] | []
+            LIST OF STRING | ['x'] | ['x','x'] | ['x','x'] | ['x','x'] | []
+            LIST (s LIST) | [] | [A{'s':['x']}] | [A{'s':['x']}] | [A{'s':['x']}] | []
+            LIST (s LIST) | [A{'s':[B]}] | [A{'s':[B{'x':2}]}] | [A{'s':[B{'x':3}]}] | [A{'s':[B{'x':3}]}] | [[3,2]]
+            """)
+    void the_result_is_the_same_whether_the_other_edit_arrives_before_the_save_or_after_it(
+            String type, String read, String other, String edited, String result, String conflicts) {
+        for (boolean arrivesBefore : List.of(true, false)) {
+            ListPeer bob = new ListPeer(1, type).insert(elements(read));
+            ListPeer ann = new ListPeer(2, type);
+            ann.syncWith(bob);
+            bob.run(save(elements(read), elements(other)));
+            if (arrivesBefore) {
+                ann.syncWith(bob);
+            }
+            ann.store.advanceClock(1_000);
+            ann.run(save(elements(read), elements(edited)));
+            ann.syncWith(bob);
+            assertThat(List.of(ann, bob)).as("arrives before: " + arrivesBefore).allSatisfy(peer -> {
+                assertThat(peer.items()).isEqualTo(elements(result));
+                assertThat(peer.run(CONFLICTS)).isEqualTo(conflicts);
+            });
+        }
+    }
+
+    @Test
+    void an_unread_value_outlasts_further_saves_until_an_update_sets_the_field() {
+        ListPeer peer = new ListPeer(1, "STRING").insert("'m'");
+        peer.set("'tea'");
+        peer.run(save("'m'", "'mi'"));
+        peer.run(save("'mi'", "'milk'"));
+        assertThat(peer.run(CONFLICTS)).isEqualTo("[['milk','tea']]");
+        peer.set("'milk'");
+        assertThat(peer.run(CONFLICTS)).isEqualTo("[]");
+    }
+
+    @Test
+    void saving_the_value_of_a_sibling_resolves_the_conflict() {
+        ListPeer peer = new ListPeer(1, "STRING").insert("'tea'");
+        peer.run(save("'m'", "'milk'"));
+        peer.run(save("'milk'", "'tea'"));
+        assertThat(peer.run("SELECT array_length(siblings(items)) FROM c")).isEqualTo("1");
+    }
+
+    @Test
+    void a_save_keeps_only_the_newest_unread_values() {
+        ListPeer peer = new ListPeer(1, "INTEGER").insert("1");
+        IntStream.rangeClosed(2, 20).forEach(value -> peer.run(save("-1", "" + value)));
+        assertThat(peer.run("SELECT [array_length(siblings(items)), siblings(items)[16].value] FROM c"))
+                .isEqualTo("[17,4]");
+    }
+
+    @Test
+    void a_save_replaces_what_its_own_transaction_has_written() {
+        ListPeer peer = new ListPeer(1, "STRING").insert("'b'");
+        peer.run(save("'a'", "'c'"), save("'a'", "'d'"));
+        assertThat(peer.run(CONFLICTS)).isEqualTo("[['d','b']]");
+    }
+
+    @Test
+    void an_unread_attachment_stays_as_a_sibling() {
+        ListPeer peer = new ListPeer(1, "ATTACHMENT").insert(TOKEN);
+        String other = TOKEN.replace('A', 'Q');
+        peer.run(save("NULL", other));
+        assertThat(peer.run(CONFLICTS)).isEqualTo("[[" + other + "," + TOKEN + "]]");
+    }
+
+    @Test
+    void a_repeated_save_repeats_no_addition_to_a_list() {
+        ListPeer peer = new ListPeer(1, "LIST").insert(elements("[A]"));
+        String save = save(elements("[A]"), elements("['x',A,B{'n':2},'y']"));
+        peer.run(save);
+        assertThat(peer.written(save)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            # type | read | edited | stored | unsaved
+            STRING | 'a' | 'c' | 'b' | []
+            STRING | 'a' | MISSING | 'b' | [{'path':['items'],'reason':'changed','stored':'b'}]
+            LIST | [A] | [A{'x':1},B] | [] | [{'edited':A{'x':1},'path':['items','A'],'reason':'removed'}]
+            LIST | [A{'x':1}] | [A] | [A{'x':2}] | [{'path':['items','A','x'],'reason':'changed','stored':2}]
+            (a INTEGER REQUIRED, b INTEGER) | {'a':1} | {'a':1,'b':2} | MISSING | [{'edited':{'a':1,'b':2},'path':['items'],'reason':'removed'}]
+            """)
+    void a_save_returns_what_it_could_not_apply(
+            String type, String read, String edited, String stored, String unsaved) {
+        ListPeer peer = new ListPeer(1, type).insert(elements(stored));
+        assertThat(peer.run(save(elements(read), elements(edited)) + " RETURNING unsaved()"))
+                .isEqualTo(elements(unsaved));
+    }
+
+    @Test
+    void each_document_has_its_own_unsaved_edits() {
+        ListPeer peer = new ListPeer(1, "STRING").insert("'b'");
+        peer.run("INSERT INTO c DOCUMENTS ({'_id': 2, 'items': 'a'})");
+        assertThat(peer.run(
+                        "UPDATE c APPLY CHANGES FROM {'items': 'a'} TO {} RETURNING [_id, array_length(UNSAVED())]"))
+                .isEqualTo("[1,1] [2,0]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT unsaved() FROM c",
+                "UPDATE c SET note = 'x' RETURNING unsaved()",
+                "UPDATE c APPLY CHANGES FROM {} TO {} WHERE unsaved() = []"
+            })
+    void only_the_result_of_a_save_has_unsaved_edits(String statement) {
+        assertThatThrownBy(() -> new ListPeer(1, "STRING").run(statement))
+                .hasMessageContaining("only in the RETURNING of an APPLY CHANGES");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DELETE", "EVICT"})
+    void a_save_without_a_document_fails(String removal) {
+        ListPeer peer = new ListPeer(1, "STRING").insert("'a'");
+        peer.run(removal + " FROM c WHERE _id = 1");
+        assertThatThrownBy(() -> peer.run(save("'a'", "'b'")))
+                .isInstanceOfSatisfying(
+                        IbidException.class,
+                        failure -> assertThat(failure.code()).isEqualTo(ErrorCode.QUERY_EXECUTION));
     }
 
     @Test

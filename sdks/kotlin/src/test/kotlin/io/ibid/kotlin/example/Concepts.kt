@@ -35,8 +35,7 @@ suspend fun editTask(ditto: Ditto) {
 
     // When the user saves:
     val copies = mapOf("read" to read, "edited" to edited)
-    val saved = ditto.store.execute("UPDATE tasks APPLY CHANGES FROM :read TO :edited WHERE _id = 't1'", copies)
-    if (saved.mutatedDocumentIds().isEmpty()) println("The task is gone")
+    ditto.store.execute("UPDATE tasks APPLY CHANGES FROM :read TO :edited WHERE _id = 't1'", copies)
 }
 
 suspend fun archiveTasks(ditto: Ditto) {

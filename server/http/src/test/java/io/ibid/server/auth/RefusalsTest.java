@@ -90,15 +90,15 @@ final class RefusalsTest {
     }
 
     @Test
-    void each_run_of_a_save_logs_its_conflict() {
+    void each_run_of_a_save_logs_what_it_could_not_apply() {
         run("UPDATE jobs SET note = 'other' WHERE _id = 1");
-        String save = "UPDATE jobs APPLY CHANGES FROM {'note': 'old'} TO {'note': 'new'} WHERE _id = 1";
+        String save = "UPDATE jobs APPLY CHANGES FROM {'note': 'old', 'tag': 'old'} TO {} WHERE _id = 1";
         run(save);
-        run("DELETE FROM jobs WHERE _id = 1");
+        run("UPDATE jobs SET tag = 'other' WHERE _id = 1");
         run(save);
         Wait.untilAsserted(
                 () -> assertThat(rows(app, "SELECT * FROM system:logs").toString())
-                        .contains("note has changed since it was read", "found no document in jobs"));
+                        .contains("note has changed since it was read", "tag has changed since it was read"));
     }
 
     @Test

@@ -14,8 +14,14 @@ public sealed interface Modification {
      *
      * @param isArgument whether the app has passed the value, whose integers may then be whole floats of JavaScript
      * @param intent {@link ListIntent#NONE} unless the field is a LIST
+     * @param unread {@link UnreadValues#NONE} unless the write is part of a save
      */
-    record Set(Path path, Value value, boolean isArgument, ListIntent intent) implements Modification {
+    record Set(Path path, Value value, boolean isArgument, ListIntent intent, UnreadValues unread)
+            implements Modification {
+        public Set(Path path, Value value, boolean isArgument, ListIntent intent) {
+            this(path, value, isArgument, intent, UnreadValues.NONE);
+        }
+
         public Set(Path path, Value value, boolean isArgument) {
             this(path, value, isArgument, ListIntent.NONE);
         }
@@ -25,7 +31,7 @@ public sealed interface Modification {
         }
 
         public Set withValue(Value other) {
-            return new Set(path, other, isArgument, intent);
+            return new Set(path, other, isArgument, intent, unread);
         }
     }
 

@@ -2,6 +2,7 @@ package io.ibid.core.query.execution;
 
 import static io.ibid.core.query.preparation.WriteCheck.shown;
 
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.cursor.Cursor;
 import io.ibid.core.query.data.Modification;
@@ -54,11 +55,15 @@ final class UpdateRun {
         this.counters = new CounterAssignments(update.typing(), execution.arguments, scope);
     }
 
-    /** The modifications of one document, and the position in the statement that has caused each. */
+    /**
+     * The modifications of one document, and the position in the statement that has caused each.
+     *
+     * @param unsaved the edits that a save could not apply
+     */
     private record DocumentUpdate(
-            DocumentId id, Typing typing, List<Modification> modifications, List<Integer> causes) {
-        DocumentUpdate(DocumentId id, Typing typing) {
-            this(id, typing, new ArrayList<>(), new ArrayList<>());
+            DocumentId id, Typing typing, Value.Array unsaved, List<Modification> modifications, List<Integer> causes) {
+        DocumentUpdate(DocumentId id, Typing typing, Value.Array unsaved) {
+            this(id, typing, unsaved, new ArrayList<>(), new ArrayList<>());
         }
 
         void add(Modification modification, int at) {
@@ -87,14 +92,13 @@ final class UpdateRun {
             }
         }
         writes.flush();
-        if (update.copies() != null && !isFound) {
-            scope.warnings()
-                    .add(new Warning(
-                            null,
-                            "APPLY CHANGES found no document in "
-                                    + update.target().collection()
-                                    + ", and has saved nothing. The document may have been deleted or evicted",
-                            true));
+        Program.Copies copies = update.copies();
+        if (copies != null && !isFound) {
+            String message =
+                    "APPLY CHANGES found no document in " + update.target().collection()
+                            + ", and has saved nothing. The document may have been deleted or evicted."
+                            + " To keep the edited copy, insert it";
+            throw execution.placed(new IbidException(ErrorCode.QUERY_EXECUTION, message), copies.at());
         }
         return outcome.result();
     }
@@ -113,8 +117,9 @@ final class UpdateRun {
     /** Returns null if the document must stay as it is, because it would lose an undeclared list. */
     private @Nullable DocumentUpdate evaluate(Row row) {
         Program.Copies copies = update.copies();
-        DocumentUpdate document =
-                copies == null ? new DocumentUpdate(row.documentId(), update.typing()) : save(copies, row.documentId());
+        DocumentUpdate document = copies == null
+                ? new DocumentUpdate(row.documentId(), update.typing(), Value.Array.EMPTY)
+                : save(copies, row.documentId());
         for (Program.Change change : update.changes()) {
             Path path = pathOf(change);
             Compiled operand = change.operand();
@@ -153,12 +158,13 @@ final class UpdateRun {
         } catch (IbidException failure) {
             throw execution.placed(failure, copies.at());
         }
-        for (String conflict : changes.conflicts()) {
+        for (String conflict : changes.report().warnings()) {
             scope.warnings()
                     .add(new Warning(id.value(), "Document `_id = " + Json.write(id.value()) + "`: " + conflict, true));
         }
         AssignedPaths assigned = assignedPaths();
-        DocumentUpdate document = new DocumentUpdate(id, changes.typing());
+        DocumentUpdate document =
+                new DocumentUpdate(id, changes.typing(), changes.report().unsaved());
         for (Modification modification : changes.modifications()) {
             assigned.requireSeparate(modification.path(), copies.at());
             document.add(modification, copies.at());
@@ -276,6 +282,7 @@ final class UpdateRun {
                     failure, document.causes.isEmpty() ? update.target().at() : document.causes.get(index));
         }
         if (changed) {
+            scope.unsaved = document.unsaved;
             outcome.add(document.id, () -> find(document.id));
         }
     }

@@ -42,6 +42,7 @@ public final class Compiler {
 
     private boolean quiet;
     private boolean hasVolatileCall;
+    private boolean isAfterSave;
     private int variables;
     private int caches;
 
@@ -87,6 +88,20 @@ public final class Compiler {
     /** Returns the parameters that name keys. A statement checks their arguments even if it finds no row. */
     public List<Expression.Parameter> keys() {
         return List.copyOf(keys);
+    }
+
+    /** Declares that the remaining expressions are the RETURNING of an APPLY CHANGES. */
+    public void beginResultOfSave() {
+        isAfterSave = true;
+    }
+
+    private Evaluator unsaved(Expression.Call call) {
+        if (!isAfterSave) {
+            throw error(
+                    ErrorCode.QUERY_INVALID, "unsaved() is allowed only in the RETURNING of an APPLY CHANGES", call);
+        }
+        markUnknown();
+        return scope -> scope.unsaved;
     }
 
     void markCalled(PeerFunction function) {
@@ -275,7 +290,7 @@ public final class Compiler {
             case Expression.Cast cast -> operators.cast(cast);
             case Expression.Call call -> {
                 hasVolatileCall |= isVolatile(call);
-                yield calls.call(call);
+                yield call.name().equals("unsaved") ? unsaved(call) : calls.call(call);
             }
             case Expression.Quantified quantified -> loops.quantified(quantified);
             case Expression.ArrayComprehension array -> loops.array(array);

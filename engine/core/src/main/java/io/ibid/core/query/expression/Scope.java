@@ -57,6 +57,9 @@ public final class Scope implements Invocation, MisfitListener {
     /** Null unless an UPDATE is computing what it assigns. Its WHERE and RETURNING evaluate as in a SELECT. */
     public @Nullable ElementNotes elementNotes;
 
+    /** The edits that an APPLY CHANGES could not apply to the document that its RETURNING reads. */
+    public Value.Array unsaved = Value.Array.EMPTY;
+
     /** The keys of the current group, if the statement groups. */
     public Value[] groupKeys = NONE;
 
@@ -92,6 +95,7 @@ public final class Scope implements Invocation, MisfitListener {
         Scope nested = new Scope(new Layout(terms, variables.length, caches.length), parameters, limits, caches);
         nested.warnings = warnings();
         nested.subqueries = subqueries;
+        nested.unsaved = unsaved;
         return nested;
     }
 

@@ -94,4 +94,11 @@ public final class Comparison {
         }
         return Truth.isNull(a) || Truth.isNull(b) ? Value.NULL : Value.MISSING;
     }
+
+    /** Returns whether both values are strings that name the same millisecond, in whichever offset and precision. */
+    public static boolean areSameDate(Value one, Value other) {
+        Moment first = one instanceof Value.Text ? Moment.of(one) : null;
+        Moment second = first != null && other instanceof Value.Text ? Moment.of(other) : null;
+        return first != null && second != null && first.time().isEqual(second.time());
+    }
 }

@@ -360,6 +360,10 @@ public final class Binder {
             }
             return new Expression.Call(call.at(), "siblings", List.of(argument));
         }
+        if (call.name().equalsIgnoreCase("unsaved")) {
+            requireCount(call, "unsaved", 0, 0);
+            return new Expression.Call(call.at(), "unsaved", List.of());
+        }
         PeerFunction ofPeer = PeerFunction.find(call.name());
         if (ofPeer == PeerFunction.MAY_WRITE) {
             requireCount(call, ofPeer.text(), 2, 2);

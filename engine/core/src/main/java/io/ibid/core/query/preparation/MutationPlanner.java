@@ -145,6 +145,9 @@ final class MutationPlanner {
         Directives directives = preparation.directives(update.directive(), target);
         Selection rows =
                 rows(target, binder, update.where(), update.range(), FieldUse.of(0, read), changed, directives);
+        if (copies != null) {
+            preparation.compiler().beginResultOfSave();
+        }
         return new Program.Update(
                 target, typing, check(target), rows, copies, changes, returning(update.returning(), target));
     }

@@ -1,5 +1,6 @@
 package io.ibid.core.query.save;
 
+import io.ibid.core.query.function.Comparison;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Compares values that have passed through an app's classes, which tell neither NULL from absent nor 10 from 10.0. */
 public final class CopyValues {
@@ -25,10 +27,26 @@ public final class CopyValues {
                 || ValueOrder.compare(withoutNulls(one), withoutNulls(other)) == 0;
     }
 
-    /** Whether the stored value can be the one that was read. Many classes read an absent field as a zero. */
+    /**
+     * Whether the stored value can be the one that was read. Many classes read an absent field as a zero, and spell a
+     * date in their own way.
+     */
     static boolean isStillStored(Value read, Value stored) {
         Value before = withoutZeros(read);
-        return isAbsent(stored) ? isZero(before) : areEqual(before, withoutZeros(stored));
+        return isAbsent(stored) ? isZero(before) : areEqualButForSpelling(before, withoutZeros(stored));
+    }
+
+    private static boolean areEqualButForSpelling(Value one, Value other) {
+        if (one instanceof Value.Struct first && other instanceof Value.Struct second) {
+            return namesOf(first, second).stream()
+                    .allMatch(name -> areEqualButForSpelling(first.get(name), second.get(name)));
+        }
+        if (one instanceof Value.Array(List<Value> first) && other instanceof Value.Array(List<Value> second)) {
+            return first.size() == second.size()
+                    && IntStream.range(0, first.size())
+                            .allMatch(i -> areEqualButForSpelling(first.get(i), second.get(i)));
+        }
+        return areEqual(one, other) || Comparison.areSameDate(one, other);
     }
 
     private static boolean isZero(Value value) {

@@ -71,9 +71,8 @@ public final class SavedChanges {
         return declared.declaring(storedKinds);
     }
 
-    /** Returns a sentence for each field that both the user and another write have changed. */
-    public List<String> conflicts() {
-        return merge.conflicts();
+    public SaveReport report() {
+        return merge.report();
     }
 
     /** A document against a wrapper of one, such as a result item, would add its counters again or remove its fields. */
@@ -125,7 +124,8 @@ public final class SavedChanges {
         } else if (kind == ShapeKind.MAP) {
             writeKeys(field, fieldsOf(value));
         } else if (kind == ShapeKind.LIST) {
-            modifications.add(new Modification.Set(path, value, false, ListIntent.ofSave(merge.movedIds())));
+            modifications.add(
+                    new Modification.Set(path, value, false, ListIntent.ofSave(merge.movedIds()), merge.unread()));
         } else if (kind == ShapeKind.COUNTER) {
             Value.Int amount = (Value.Int) ThreeWayMerge.difference(kind, field.stored(), value);
             modifications.add(new Modification.Increment(path, amount.value()));
@@ -135,8 +135,12 @@ public final class SavedChanges {
             if (value instanceof Value.Struct && !field.isDeclared()) {
                 storedKinds.put(path, ShapeKind.REGISTER);
             }
-            modifications.add(new Modification.Set(path, value, true));
+            set(field, value);
         }
+    }
+
+    private void set(SavedField field, Value value) {
+        modifications.add(new Modification.Set(field.path(), value, true, ListIntent.NONE, merge.unread()));
     }
 
     private static Value finiteDifference(SavedField counter, Value value) {
@@ -160,7 +164,7 @@ public final class SavedChanges {
         if (kind.storedAs() == FieldType.MAP && !field.isIndivisible() && field.hasHiddenEntries()) {
             write(field, kind == ShapeKind.LIST ? Value.Array.EMPTY : Value.Struct.EMPTY);
         } else if (absent instanceof Value.Null && kind.storedAs() == FieldType.REGISTER) {
-            modifications.add(new Modification.Set(field.path(), absent));
+            set(field, absent);
         } else {
             modifications.add(new Modification.Unset(field.path()));
         }
@@ -170,9 +174,9 @@ public final class SavedChanges {
     private void replaceType(SavedField field, ShapeKind kind, Value value) {
         if (!field.isDeclared() && kind == ShapeKind.COUNTER && Arithmetic.isNumber(value)) {
             storedKinds.put(field.path(), kind);
-        } else if (!field.isDeclared()) {
+        } else if (!field.isDeclared() && !merge.unread().shown().contains(field.path())) {
             modifications.add(new Modification.Unset(field.path()));
         }
-        modifications.add(new Modification.Set(field.path(), value, true));
+        set(field, value);
     }
 }

@@ -10,28 +10,33 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A field of the stored document, or an element of one of its lists.
  *
  * @param path leads through the entries of the maps that store lists
+ * @param pathInCopy names an element by its id
  * @param name the path for messages, such as {@code lines["a"].dish}
  * @param shape null if no schema or typed definition declares the field
  * @param stored the value that the statement sees
  * @param isEntry whether the field is a value of a {@code MAP OF}
+ * @param isInAddedElement whether the field belongs to an element that only the edited copy has
  */
 record SavedField(
         Row row,
         Typing typing,
         Path path,
+        Path pathInCopy,
         String name,
         @Nullable FieldShape shape,
         Value stored,
-        boolean isEntry) {
+        boolean isEntry,
+        boolean isInAddedElement) {
 
     static SavedField root(Row row, Typing typing) {
-        return new SavedField(row, typing, Path.ROOT, "", typing.shape(), row.document(), false);
+        return new SavedField(row, typing, Path.ROOT, Path.ROOT, "", typing.shape(), row.document(), false, false);
     }
 
     SavedField child(String key) {
@@ -39,22 +44,26 @@ record SavedField(
                 row,
                 typing,
                 path.child(key),
+                pathInCopy.child(key),
                 name.isEmpty() ? key : name + "." + key,
                 shape == null ? null : shape.child(key),
                 CopyValues.fieldsOf(stored).get(key),
-                shape != null && shape.element() != null);
+                shape != null && shape.element() != null,
+                isInAddedElement);
     }
 
-    SavedField element(String id, Value value) {
+    SavedField element(String id, Value value, boolean isAdded) {
         FieldShape element = shape == null ? null : shape.element();
         return new SavedField(
                 row,
                 typing,
                 path.child(id).child(StoredList.VALUE),
+                pathInCopy.child(id),
                 name + "[" + Json.write(Value.of(id)) + "]",
                 element == null ? FieldShape.of(ShapeKind.MAP) : element,
                 value,
-                false);
+                false,
+                isAdded);
     }
 
     /** Whether the keys of this map are data, unlike the fields of a declared object or of an element. */
@@ -65,6 +74,13 @@ record SavedField(
     /** Whether a part of this map would make no sense: it has REQUIRED fields, or is a declared object in a MAP OF. */
     boolean isIndivisible() {
         return shape != null && shape.fields().values().stream().anyMatch(field -> isEntry || field.required());
+    }
+
+    /** Whether the test holds for the name of each REQUIRED field of this map. */
+    boolean allRequired(Predicate<String> test) {
+        return shape == null
+                || shape.fields().entrySet().stream()
+                        .allMatch(field -> !field.getValue().required() || test.test(field.getKey()));
     }
 
     boolean isDeclared() {

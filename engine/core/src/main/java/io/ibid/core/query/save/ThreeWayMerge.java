@@ -10,26 +10,53 @@ import static io.ibid.core.query.save.CopyValues.namesOf;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.list.ListReplay;
+import io.ibid.core.query.data.UnreadValues;
 import io.ibid.core.query.function.Arithmetic;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.query.schema.TokenShape;
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Computes the value that a stored field has with the changes between a read copy and an edited one. Used once. */
+/**
+ * Computes the value that a stored field has with the changes between a read copy and an edited one. It follows the
+ * merge rules of peers, so the result is the same as if the other writes had arrived after the save. Used once.
+ */
 final class ThreeWayMerge {
     private static final Value ZERO = Value.of(0);
+    private static final String REMOVES_CHANGE = "this save removes it with that change";
 
-    private final List<String> conflicts = new ArrayList<>();
+    private final SaveReport report = new SaveReport();
+    private final Map<Path, Copies> replacedFields = new TreeMap<>();
+
+    /** The replaced fields that another write has changed since the read. */
+    private final Set<Path> changedFields = new TreeSet<>();
+
     private final Set<String> movedIds = new TreeSet<>();
 
-    /** Returns a sentence for each field that both the user and another write have changed. */
-    List<String> conflicts() {
-        return conflicts;
+    /** The values that the user has seen in one field. */
+    private record Copies(Value read, Value edited) {
+        boolean lack(Value stored) {
+            return !isStillStored(read, stored) && !areEqual(edited, stored);
+        }
+    }
+
+    SaveReport report() {
+        return report;
+    }
+
+    /** Returns what the writes of the merged fields must keep. */
+    UnreadValues unread() {
+        return new UnreadValues(changedFields, (path, sibling) -> {
+            Copies copies = replacedFields.get(path);
+            return copies != null && copies.lack(sibling);
+        });
     }
 
     /** Returns the ids of the elements that the user has moved. */
@@ -47,13 +74,13 @@ final class ThreeWayMerge {
         }
         ShapeKind kind = field.kind(isAbsent(edited) ? read : edited);
         if (!fits(kind, read) || !fits(kind, edited)) {
-            return replace(field, read, edited);
+            return replace(field, kind, read, edited);
         }
         return switch (kind) {
             case MAP -> map(field, read, edited);
             case LIST -> list(field, read, edited);
             case COUNTER, PN_COUNTER -> counter(field, kind, read, edited);
-            default -> replace(field, read, edited);
+            default -> replace(field, kind, read, edited);
         };
     }
 
@@ -61,18 +88,29 @@ final class ThreeWayMerge {
         return isAbsent(value) || (kind.accepts(value) && !TokenShape.matches(value));
     }
 
-    private Value replace(SavedField field, Value read, Value edited) {
-        if (!isStillStored(read, field.stored()) && !areEqual(edited, field.stored())) {
-            conflict(field, "this save replaces that change");
+    /** Replaces only the value that was read. Another one stays as a sibling, and wins over a removal. */
+    private Value replace(SavedField field, ShapeKind kind, Value read, Value edited) {
+        Copies copies = new Copies(read, edited);
+        if (!(field.stored() instanceof Value.Missing) && copies.lack(field.stored())) {
+            boolean isStorable = edited instanceof Value.Null && kind.storedAs() == FieldType.REGISTER;
+            if (isAbsent(edited) && !isStorable) {
+                report.staysChanged(field);
+                return field.stored();
+            }
+            changedFields.add(field.path());
         }
+        replacedFields.put(field.path(), copies);
         return edited;
     }
 
-    private void conflict(SavedField field, String outcome) {
-        conflicts.add(field.name() + " has changed since it was read, and " + outcome);
-    }
-
-    private static Value counter(SavedField field, ShapeKind kind, Value read, Value edited) {
+    private Value counter(SavedField field, ShapeKind kind, Value read, Value edited) {
+        if (field.isInAddedElement()) {
+            // An insert states the number, so it must not be added to that of the same insert.
+            if (!isStillStored(edited, field.stored()) && !isAbsent(field.stored())) {
+                report.warn(field, "this save replaces that count, since it adds the element");
+            }
+            return edited;
+        }
         if (isAbsent(edited) && isAbsent(field.stored())) {
             return edited;
         }
@@ -91,7 +129,7 @@ final class ThreeWayMerge {
 
     private Value map(SavedField field, Value read, Value edited) {
         if (field.isIndivisible() && (isAbsent(edited) || isAbsent(field.stored()))) {
-            return replace(field, read, edited);
+            return indivisible(field, read, edited);
         }
         Value.Struct before = fieldsOf(read);
         Value.Struct after = fieldsOf(edited);
@@ -109,6 +147,30 @@ final class ThreeWayMerge {
             isEmpty &= isAbsent(merged);
         }
         return isEmpty ? emptied(field, read, edited, fields.build()) : fields.build();
+    }
+
+    /**
+     * Merges an object that one side has removed. Between peers, only the fields that the other side has changed would
+     * be left, so the object stays if these include all REQUIRED ones.
+     */
+    private Value indivisible(SavedField field, Value read, Value edited) {
+        Value left = isAbsent(edited) ? field.stored() : edited;
+        if (isAbsent(read) || isAbsent(left) || (isAbsent(edited) && isStillStored(read, left))) {
+            return edited;
+        }
+        boolean stays = field.allRequired(
+                name -> !isStillStored(fieldsOf(read).get(name), fieldsOf(left).get(name)));
+        if (isAbsent(edited) && stays) {
+            report.staysChanged(field);
+            return field.stored();
+        }
+        if (isAbsent(edited)) {
+            report.warn(field, REMOVES_CHANGE);
+        } else if (!stays) {
+            report.staysRemoved(field, edited);
+            return field.stored();
+        }
+        return edited;
     }
 
     /** The class of the copies has dropped the ids if all stored elements have one, but none of the read objects. */
@@ -165,20 +227,23 @@ final class ThreeWayMerge {
             }
             Value known = read instanceof Value.Missing ? edited : read;
             if (fieldsOf(known).get(FieldShape.ID) instanceof Value.Text(String id)) {
-                return identified(list.element(id, stored), read, edited);
+                return identified(list.element(id, stored, read instanceof Value.Missing), read, edited);
             }
             if (read instanceof Value.Struct && edited instanceof Value.Missing && stored instanceof Value.Missing) {
-                conflict(list, "lacks an element without an _id that this save edits or removes");
+                report.warn(list, "lacks an element without an _id that this save edits or removes");
             }
             return edited instanceof Value.Missing ? edited : stored;
         }
 
         private Value identified(SavedField element, Value read, Value edited) {
             if (edited instanceof Value.Missing) {
-                return replace(element, read, edited);
+                if (!isAbsent(element.stored()) && !isStillStored(read, element.stored())) {
+                    report.warn(element, REMOVES_CHANGE);
+                }
+                return edited;
             }
             if (element.stored() instanceof Value.Missing && !areEqual(read, edited)) {
-                conflict(element, "stays removed, without the edit of this save");
+                report.staysRemoved(element, edited);
                 return Value.MISSING;
             }
             return ThreeWayMerge.this.merge(element, read, edited);

@@ -230,8 +230,8 @@ public class DocumentRow implements Row {
 
         /** Returns an array of {@code {path, values}}, or MISSING when no field has a conflict. */
         static Value of(Record record) {
-            if (record.vv().size() < 2) {
-                return Value.MISSING; // a conflict takes two actors
+            if (record.guarded(() -> record.tail().isPlain())) {
+                return Value.MISSING; // every slot has one cell
             }
             ConflictList list = new ConflictList(record);
             list.visit(list.document.reading().root(), Path.ROOT);
@@ -260,7 +260,7 @@ public class DocumentRow implements Row {
 
         /**
          * An author that changes a field's type leaves a sibling too, but does not conflict with itself. Siblings of
-         * one type are always concurrent, even if they are from two histories of one author.
+         * one type always conflict, even if one author has written them in two histories, or for two forms.
          */
         private static boolean isConflict(List<Sibling> siblings) {
             Sibling shown = siblings.getFirst();

@@ -275,7 +275,7 @@ final class ListWriter {
             Path parent, @Nullable FieldShape shape, String name, Value given, Value seen, @Nullable View map) {
         FieldShape declared = shape == null ? null : shape.child(name);
         View stored = map == null ? null : map.field(name);
-        if (declared == null && intent.keepsTypes() && stored != null) {
+        if (declared == null && intent.isSave() && stored != null) {
             declared = storedShape(stored, seen, given);
         }
         boolean isCounter = declared != null && declared.kind() == ShapeKind.COUNTER;

@@ -63,6 +63,9 @@ public final class Overwrite {
             if (!(modification instanceof Modification.Set set) || set.path().depth() != 1 || !isScalar(set.value())) {
                 return null;
             }
+            if (set.unread().shown().contains(set.path())) {
+                return null;
+            }
             FieldType declared = typing.typeAt(set.path());
             if (declared != null && declared != FieldType.REGISTER) {
                 return null;

@@ -9,6 +9,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.list.ListIntent;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.data.UnreadValues;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.threshold.StoreThreshold;
@@ -335,6 +336,8 @@ public record TypedFields(
                                 + "\": change an element with array_update or array_delete");
             }
         }
+        UnreadValues unread = modification instanceof Modification.Set set ? set.unread() : UnreadValues.NONE;
+        out.keep(unread.shown(), unread.siblings());
         FieldType declared = declared(path);
         switch (modification) {
             case Modification.Set set
