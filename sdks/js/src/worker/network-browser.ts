@@ -12,6 +12,20 @@ export function openNetwork(connect: DittoConfigConnect): Network {
   return new Network(diagnose);
 }
 
+const LOOPBACK_HOST = /^(127(\.\d+){3}|\[::1\]|(.+\.)?localhost)$/;
+const PRIVATE_HOST = /^((10\.\d+|172\.(1[6-9]|2\d|3[01])|192\.168|169\.254)\.\d+\.\d+|\[f[cde].+\]|.+\.local)$/;
+const LOCAL_NETWORK_DENIED =
+  "the browser denies this site access to the local network; allow that in the site's settings, and reload";
+
+/** A public page needs the user's permission to reach a private address. A browser that has no such permission rejects its name. */
+async function isLocalNetworkDenied(hostname: string): Promise<boolean> {
+  const stateOf = async (name: string) => (await navigator.permissions.query({ name: name as PermissionName })).state;
+  const state = await stateOf(LOOPBACK_HOST.test(hostname) ? 'loopback-network' : 'local-network')
+    .catch(() => stateOf('local-network-access')) // Chrome's first name for both
+    .catch(() => 'granted');
+  return state === 'denied';
+}
+
 /** A browser hides why a fetch has failed. So the cause is inferred from which other requests get a response; none of them has a credential. */
 async function diagnose(url: string, _thrown: unknown, signal: AbortSignal): Promise<Cause> {
   const request = (target: string, mode: RequestMode) =>
@@ -40,6 +54,10 @@ async function diagnose(url: string, _thrown: unknown, signal: AbortSignal): Pro
       `the browser does not trust the server's certificate: its CA is unknown, it is not for ${hostname}, or it has expired ${hint}`,
     ];
   }
+  const isDenied = await isLocalNetworkDenied(hostname);
+  if (isDenied && (LOOPBACK_HOST.test(hostname) || PRIVATE_HOST.test(hostname))) {
+    return ['DENIED', LOCAL_NETWORK_DENIED];
+  }
   if (!navigator.onLine) {
     return ['NO_RESPONSE', 'the browser is offline'];
   }
@@ -50,6 +68,9 @@ async function diagnose(url: string, _thrown: unknown, signal: AbortSignal): Pro
     causes.splice(1, 0, 'the browser blocks http as mixed content of an https page');
   } else {
     causes.splice(1, 0, 'it expects https');
+  }
+  if (isDenied) {
+    causes.push(`${hostname} has a private address, and ${LOCAL_NETWORK_DENIED}`);
   }
   return ['NO_RESPONSE', causes.join(', or ')];
 }

@@ -66,3 +66,21 @@ test('a wrong origin, certificate or URL is named, with a stored login and at a 
     await runtime.kill();
   }
 });
+
+test('a denied local network is named', { skip: !runtimes.includes('chromium') }, async (t) => {
+  const server = await startServer(t);
+  const args = [];
+  const runtime = await launch(t, 'chromium', { args });
+  // The browser takes the page for one of a public site.
+  args.push(`--ip-address-space-overrides=127.0.0.1:${new URL(runtime.origin).port}=public`);
+  const tab = await runtime.tab();
+  const devTools = await runtime.browser.target().createCDPSession();
+  const permission = { name: 'loopback-network' };
+  await devTools.send('Browser.setPermission', { origin: runtime.origin, permission, setting: 'denied' });
+
+  const { condition, login, remedies } = await tab.run(connect, [server.url, 'denied']);
+
+  assert.match(condition, /denies this site access to the local network/);
+  assert.match(login, /denies this site access to the local network/);
+  assert.match(remedies, /local network/);
+});

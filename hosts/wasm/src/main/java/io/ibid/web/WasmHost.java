@@ -57,7 +57,7 @@ public final class WasmHost implements EngineHost {
             Cause.WRONG_ADDRESS,
             "Give DittoConfig the URL of the server's HTTP port, such as https://host:4080.",
             Cause.CONNECTION_DENIED,
-            "Allow the page's origin with the server's --cors-origin, and check the URL and the connection request handler.",
+            "Allow the page's origin with the server's --cors-origin, and the local network in the browser's settings for the site. Check the URL and the connection request handler.",
             Cause.UNTRUSTED_SERVER,
             "Give the server a trusted certificate for the name in the URL. In Node, serverCaFile trusts a private CA.");
 
