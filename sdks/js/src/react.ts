@@ -1,7 +1,6 @@
-import { createContext, createElement, type ReactNode, useContext, useEffect, useMemo } from 'react';
+import { createContext, createElement, type ReactNode, useContext, useMemo } from 'react';
 import type { Ditto, DittoError, DQLQueryArguments, PresenceGraph } from './index.ts';
 import { draftRequest } from './live/draft.ts';
-import { queryRequest } from './live/query.ts';
 import { statusRequest } from './live/status.ts';
 import { subscriptionRequest } from './live/subscription.ts';
 import type {
@@ -17,8 +16,9 @@ import type {
   SubscriptionState,
   SyncStatus,
 } from './live/types.ts';
-import { useLive, useSource } from './react/source.ts';
-import { loadQuery, releaseQuery, retainedQuery } from './react/suspense.ts';
+import { useLive, useOutcome, useSource } from './react/source.ts';
+import { useLoadedQuery } from './react/suspense.ts';
+import { useLiveQuery } from './react/volatile.ts';
 import type { Untyped } from './values.ts';
 
 export * from './live/types.ts';
@@ -40,14 +40,14 @@ export function DittoProvider({ ditto, fallback, renderError, children }: DittoP
   if (typeof ditto !== 'object') {
     throw new TypeError('DittoProvider needs the property ditto: a Ditto, a promise of one, or null');
   }
-  const settled = useSource<{ opened: Ditto } | { error: Error }>(ditto, '', (publish) => {
-    if (ditto && 'then' in ditto) {
-      ditto.then(
-        (opened) => publish({ opened }),
-        (error) => publish({ error }),
-      );
-    }
-  });
+  const settled = useOutcome<{ opened: Ditto } | { error: Error }>(ditto, () =>
+    ditto && 'then' in ditto
+      ? ditto.then(
+          (opened) => ({ opened }),
+          (error) => ({ error }),
+        )
+      : undefined,
+  );
   const outcome = ditto === null || 'then' in ditto ? settled : { opened: ditto };
   if (!outcome) {
     return fallback;
@@ -81,7 +81,7 @@ export function useQuery<T = Untyped>(query: string, args?: DQLQueryArguments, o
 // biome-ignore lint/suspicious/noExplicitAny: rows are untyped by default, as those of execute
 export function useQuery<T = any>(query: string, args?: DQLQueryArguments): QueryState<T>;
 export function useQuery(query: string, args?: DQLQueryArguments, options?: QueryOptions): QueryState<unknown> {
-  return useLive(queryRequest(useDitto(), query, args, options))[0];
+  return useLiveQuery(useDitto(), { query, args }, options);
 }
 
 /** Infers the rows' type from `DittoCollections`. */
@@ -92,14 +92,7 @@ export function useSuspenseQuery<Q extends DocumentQuery, T extends RowOf<Q>>(
 /** Like {@link useQuery}, but suspends until the first result, and throws errors to the nearest error boundary. */
 export function useSuspenseQuery<T = Untyped>(query: string, args?: DQLQueryArguments): { readonly data: readonly T[] };
 export function useSuspenseQuery(query: string, args?: DQLQueryArguments): { readonly data: readonly unknown[] } {
-  const ditto = useDitto();
-  const { key, create } = queryRequest(ditto, query, args);
-  const resume: typeof create = (previous) => retainedQuery(ditto, key) ?? create(previous);
-  const [state, source] = useLive({ ditto, key, create: resume });
-  useEffect(() => releaseQuery(ditto, key, source));
-  if (state.isLoading) {
-    throw loadQuery(ditto, key, source); // React 18 lacks `use`
-  }
+  const state = useLoadedQuery(useDitto(), { query, args });
   if (state.error) {
     throw state.error;
   }

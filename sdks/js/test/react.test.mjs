@@ -8,10 +8,12 @@ import { testDittoHooks } from './support/ditto-hooks.mjs';
 import { allBrowsers, launch } from './support/harness.mjs';
 import { project, sources } from './support/project.mjs';
 import { copyExample } from './support/react-project.mjs';
+import { testRenders } from './support/react-renders.mjs';
 
 await build({
   stdin: {
-    contents: `export { createElement, StrictMode } from 'react'; export { createRoot } from 'react-dom/client'; export * from '@ibid/sdk/react';`,
+    contents: `export { Activity, createElement, StrictMode, Suspense, startTransition, useEffect, useState } from 'react';
+      export { createRoot } from 'react-dom/client'; export * from '@ibid/sdk/react';`,
     resolveDir: project(),
   },
   nodePaths: [join(sources, 'node_modules')],
@@ -132,5 +134,6 @@ for (const name of allBrowsers) {
     );
 
     await t.test("Ditto's hooks", (t) => testDittoHooks(t, tab));
+    await t.test("React's ways of rendering", (t) => testRenders(t, tab));
   });
 }

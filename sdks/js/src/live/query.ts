@@ -6,8 +6,15 @@ import { LiveSource, observeRows, type SourceRequest, type Stop } from './source
 import type { QueryOptions, QueryState } from './types.ts';
 
 const NO_ROWS = Object.freeze([]);
-const LOADING: QueryState<never> = Object.freeze({ data: NO_ROWS, isLoading: true });
 const DISABLED: QueryState<never> = Object.freeze({ data: NO_ROWS, isLoading: false });
+
+/** A result whose rows contain the time causes a render with a new time. This delay slows that loop down. */
+const FOLLOW_DELAY_MS = 200;
+
+export interface QueryCall {
+  readonly query: string;
+  readonly args: DQLQueryArguments | undefined;
+}
 
 export function queryRequest<T>(
   ditto: Ditto | null,
@@ -18,50 +25,91 @@ export function queryRequest<T>(
   return {
     ditto,
     key: enabled ? keyOf(query, args) : 'disabled',
-    create: (previous) => new QuerySource(ditto, query, args, { enabled, keepPreviousData }, previous),
+    create: (previous) => new QuerySource(ditto, { query, args }, { enabled, keepPreviousData }, previous),
   };
 }
 
 /** The rows of one query with one set of arguments. */
 export class QuerySource<T> extends LiveSource<QueryState<T>> {
-  readonly #query: string;
-  readonly #args: DQLQueryArguments | undefined;
+  #call: QueryCall;
+  /** The call to run next. It waits until the present one has a result, so that a stream of changes cannot starve the query. */
+  #nextCall: QueryCall | undefined;
+  #phase: 'loading' | 'answered' | 'aboutToFollow' = 'loading';
   /** The latest rows of this source or a previous one, with the user for whom the engine selected them. */
   #latest: { rows: readonly T[]; epoch: UserEpoch | undefined } | undefined;
 
   constructor(
     ditto: Ditto | null,
-    query: string,
-    args: DQLQueryArguments | undefined,
+    call: QueryCall,
     { enabled, keepPreviousData }: Required<QueryOptions>,
     previous: QuerySource<T> | undefined,
   ) {
-    super(enabled ? ditto : null, enabled ? LOADING : DISABLED);
-    this.#query = query;
-    this.#args = args;
+    // React abandons a render whose state is the same object as before, even if it is of another source.
+    super(enabled ? ditto : null, enabled ? Object.freeze({ data: NO_ROWS, isLoading: true }) : DISABLED);
+    this.#call = call;
     this.#latest = previous?.ditto === this.ditto ? previous.#latest : undefined;
     if (keepPreviousData && this.#latest && this.#latest.epoch === this.epoch) {
       this.publish({ data: this.#latest.rows, isLoading: true });
     }
   }
 
+  /** Shows the state of a source with nearly the same call, until this one has its own result. */
+  startFrom(other: QuerySource<T>): this {
+    this.#latest = other.#latest;
+    this.publish(other.getState());
+    return this;
+  }
+
+  /** Changes the call soon, and shows the former rows meanwhile. */
+  follow(call: QueryCall): void {
+    this.#nextCall = keyOf('', call) === keyOf('', this.#call) ? undefined : call;
+    this.#followLater();
+  }
+
+  #followLater(): void {
+    if (this.#nextCall && this.#phase === 'answered') {
+      this.#phase = 'aboutToFollow';
+      setTimeout(() => {
+        this.#call = this.#nextCall ?? this.#call;
+        this.#nextCall = undefined;
+        this.#phase = 'loading';
+        this.restart();
+      }, FOLLOW_DELAY_MS).unref?.();
+    }
+  }
+
+  #onAnswer(): void {
+    if (this.#phase === 'loading') {
+      this.#phase = 'answered';
+      this.#followLater();
+    }
+  }
+
   protected override observe(ditto: Ditto): Stop {
-    warnOfMisplacedOptions(this.#query, this.#args);
+    const { query, args } = this.#call;
+    warnOfMisplacedOptions(query, args);
     let reused: WeakMap<object, T> | undefined;
     const onRows = (selected: T[]) => {
       // From its second result on, the observer itself keeps the unchanged rows.
       reused ??= findEqualRows(selected, this.#latest?.rows ?? []);
       const rows = selected.map((row) => reused?.get(row as object) ?? row);
       this.#latest = { rows, epoch: this.epoch };
-      this.publish({ data: rows, isLoading: false });
+      this.#onAnswer();
+      const { data, isLoading, error } = this.getState();
+      if (isLoading || error || rows.length !== data.length || rows.some((row, index) => row !== data[index])) {
+        this.publish({ data: rows, isLoading: false });
+      }
     };
     const onError = (error: DittoError) => {
-      // An app that reads only `data` would show an empty list, and no reason.
-      Logger.warning(`A live query has failed: ${error.message}`);
       this.#latest = undefined;
-      this.publish({ data: NO_ROWS, isLoading: false, error });
+      this.#onAnswer();
+      if (error.message !== this.getState().error?.message) {
+        // An app that reads only `data` would show an empty list, and no reason.
+        Logger.warning(`A live query has failed: ${error.message}`);
+        this.publish({ data: NO_ROWS, isLoading: false, error });
+      }
     };
-    return observeRows(ditto, this.#query, this.#args, onRows, onError);
+    return observeRows(ditto, query, args, onRows, onError);
   }
 
   protected override onUserChange(hasLeft: boolean): void {

@@ -1,7 +1,7 @@
 import { createContext, createElement, type ReactNode, useContext, useState } from 'react';
 import { type Ditto, type InitOptions, init } from '../index.ts';
 import { EagerInstances, type Instances, LazyInstances, type Lookup, PENDING } from './instances.ts';
-import { useLatest, useSource } from './source.ts';
+import { useLatest, useOutcome, useSource } from './source.ts';
 
 const InstancesContext = createContext<Instances | undefined>(undefined);
 
@@ -36,7 +36,7 @@ export function DittoProvider(props: DittoSetupProviderProps): ReactNode {
   const [instances] = useState(
     () => new EagerInstances(() => init(latest.current.initOptions).then(() => latest.current.setup())),
   );
-  const lookup = useSource<Lookup>(instances, '', (publish) => void instances.load().then(publish));
+  const lookup = useOutcome(instances, () => instances.load());
   return provide(instances, props, lookup ?? instances.peek());
 }
 
@@ -45,12 +45,12 @@ export function DittoLazyProvider(props: DittoLazyProviderProps): ReactNode {
   const latest = useLatest(props);
   const loadEngine = () => init(latest.current.initOptions);
   const [instances] = useState(() => new LazyInstances((path) => loadEngine().then(() => latest.current.setup(path))));
-  const state = useSource<ProviderState>(instances, '', (publish) => {
+  const state = useOutcome<ProviderState>(instances, () =>
     loadEngine().then(
-      () => publish({ loading: false }),
-      (error) => publish({ loading: false, error }),
-    );
-  });
+      () => ({ loading: false }),
+      (error) => ({ loading: false, error }),
+    ),
+  );
   return provide(instances, props, state ?? PENDING);
 }
 

@@ -26,6 +26,20 @@ export function useSource<T>(
   return latest && latest.owner === owner && latest.key === key ? latest.value : undefined;
 }
 
+/** Returns the outcome of the owner's promise. It outlasts the cleanup of effects, as in a hidden `Activity`. */
+export function useOutcome<T>(owner: unknown, start: () => PromiseLike<T> | undefined): T | undefined {
+  const [latest, setLatest] = useState<{ owner: unknown; outcome: T }>();
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the owner stands for all that start captures
+  useEffect(() => {
+    let isActive = true;
+    start()?.then((outcome) => isActive && setLatest({ owner, outcome }));
+    return () => {
+      isActive = false;
+    };
+  }, [owner]);
+  return latest && latest.owner === owner ? latest.outcome : undefined;
+}
+
 /** Returns the source of the request, and its state. */
 export function useLive<S extends LiveSource<object>>(request: SourceRequest<S>): [ReturnType<S['getState']>, S] {
   const committed = useRef<S | undefined>(undefined);

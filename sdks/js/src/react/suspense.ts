@@ -1,6 +1,11 @@
+import { useEffect, useRef } from 'react';
 import type { Ditto } from '../index.ts';
-import type { QuerySource } from '../live/query.ts';
+import type { QueryCall, QuerySource } from '../live/query.ts';
 import type { Stop } from '../live/source.ts';
+import type { QueryState } from '../live/types.ts';
+import { suspend, volatilityInRetries } from './retries.ts';
+import { useLive } from './source.ts';
+import type { Volatility } from './volatile.ts';
 
 /** React does not report that it has abandoned a render. So a result waits only this long for its component to mount. */
 const RESULT_RETENTION_MS = 10_000;
@@ -11,19 +16,39 @@ const ERROR_RETENTION_MS = 500;
 const retained = new WeakMap<Ditto, Map<string, { source: QuerySource<unknown>; release: Stop }>>();
 const loads = new WeakMap<QuerySource<unknown>, Promise<void>>();
 
-export function retainedQuery(ditto: Ditto, key: string): QuerySource<unknown> | undefined {
-  return retained.get(ditto)?.get(key)?.source;
-}
-
-export function releaseQuery(ditto: Ditto, key: string, source: QuerySource<unknown>): void {
-  const entry = retained.get(ditto)?.get(key);
-  if (entry?.source === source) {
-    entry.release();
+/** Returns the state of a query once it has a result or an error, and suspends until then. */
+export function useLoadedQuery(ditto: Ditto, call: QueryCall): QueryState<unknown> {
+  const committed = useRef<{ key: string; volatility: Volatility } | undefined>(undefined);
+  const last = committed.current;
+  const inRetries = volatilityInRetries(ditto, call);
+  const isKnown = last && (last.volatility.parts.length > 0 || last.volatility.request(ditto, call).key === last.key);
+  const volatility = isKnown ? last.volatility : inRetries;
+  const isVolatile = volatility.parts.length > 0;
+  const request = volatility.request(ditto, call);
+  const { key } = request;
+  const create: typeof request.create = (previous) => {
+    const loaded = retained.get(ditto)?.get(key)?.source;
+    // Components with the same key may differ in their volatile arguments, so each needs a source of its own.
+    return loaded && isVolatile && !loaded.getState().isLoading
+      ? request.create(previous).startFrom(loaded)
+      : (loaded ?? request.create(previous));
+  };
+  const [state, source] = useLive({ ...request, create });
+  useEffect(() => {
+    committed.current = { key, volatility };
+    const entry = retained.get(ditto)?.get(key);
+    if (entry && (entry.source === source || isVolatile)) {
+      entry.release();
+    }
+  });
+  if (state.isLoading) {
+    throw suspend(ditto, call, loadQuery(ditto, key, source)); // React 18 lacks `use`
   }
+  return state;
 }
 
 /** Runs and retains the query. Resolves with its first result or error. */
-export function loadQuery(ditto: Ditto, key: string, source: QuerySource<unknown>): Promise<void> {
+function loadQuery(ditto: Ditto, key: string, source: QuerySource<unknown>): Promise<void> {
   const load = loads.get(source) ?? retain(ditto, key, source).finally(() => loads.delete(source));
   loads.set(source, load);
   return load;
