@@ -104,19 +104,32 @@ export class Authenticator {
         `login needs a token and a provider as strings, but got ${typeof token} and ${typeof provider}`,
       );
     }
-    const args = { token, provider, renews: this.#renewal?.userID ?? null, ...this.#logouts.stamp() };
+    const renews = this.#renewal?.userID ?? null;
     this.#renewal = null;
+    // The saves belong to the present user, and a logout that waits for them must not overtake this call.
+    const saves = this.#ditto.store.whenSavesEnded();
+    if (saves) {
+      await saves;
+    }
+    const args = { token, provider, renews, ...this.#logouts.stamp() };
     return this.#waits.first<LoginReply>('auth.login', args).then(
       (reply) => ({ clientInfo: reply.clientInfo, error: loginError(reply) }),
       (thrown) => ({ clientInfo: null, error: asDittoError(thrown) }),
     );
   }
 
-  /** Stops sync in all tabs, discards the login, and then runs `cleanup`. The documents stay, and so does undelivered work. */
+  /**
+   * Finishes the saves that this instance's drafts have requested, stops sync in all tabs, discards the login, and then runs `cleanup`. The
+   * documents stay, and so does undelivered work.
+   */
   async logout(cleanup?: (ditto: Ditto) => unknown): Promise<void> {
     requireOptionalFunction(cleanup, 'The argument of logout');
     this.#requireServer('log out');
     this.#ditto.sync.stop();
+    const saves = this.#ditto.store.whenSavesEnded();
+    if (saves) {
+      await saves;
+    }
     // The epoch ends before the request, so that no draft saves behind it.
     this.epochs.onLogout();
     await this.#connection.request('auth.logout', { removesHandlers: true, ...this.#logouts.stamp() });

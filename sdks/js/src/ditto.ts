@@ -217,7 +217,7 @@ export class Ditto {
     return this.#closing !== undefined;
   }
 
-  /** Waits for the calls in flight, and ends this instance's observers and subscriptions. Other tabs continue. */
+  /** Waits for the calls in flight and the saves that drafts have requested, and ends this instance's observers and subscriptions. Other tabs continue. */
   close(): Promise<void> {
     this.#closing ??= noteEnding(this.absolutePersistenceDirectory, this.#close());
     return this.#closing;

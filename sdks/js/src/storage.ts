@@ -1,4 +1,6 @@
 import type { Connection } from './connection.ts';
+import { messageOf } from './errors.ts';
+import { Logger } from './logger.ts';
 
 export interface StorageStatus {
   /** `memory` in a browser without OPFS, such as a private window of Firefox or Safari. Data that has not synced is then lost with the tab. */
@@ -18,6 +20,7 @@ type DiskItem = { path: string; sizeInBytes: number; children: DiskItem[] | null
 /** Where a database keeps its data. */
 export class DittoStorage {
   readonly #connection: Connection;
+  #hasWritten = false;
 
   /** @internal */
   constructor(connection: Connection) {
@@ -36,10 +39,19 @@ export class DittoStorage {
   /**
    * Asks the browser never to delete the site's data by itself, and resolves to whether the database is persistent now. Firefox asks the user
    * first, and Safari agrees only for an app on the home screen or in the Dock. Only a page can ask, not a worker.
+   * The first write of each instance asks too.
    */
   async persist(): Promise<boolean> {
     const { kind, isPersistent } = await this.status();
     return isPersistent || (kind === 'opfs' && (await navigator.storage.persist?.()) === true);
+  }
+
+  /** @internal From the first write on, the site may hold the only copy of some data. */
+  onWrite(): void {
+    if (!this.#hasWritten && typeof globalThis.navigator?.storage?.persist === 'function') {
+      this.#hasWritten = true;
+      this.persist().catch((thrown) => Logger.debug(`Asking for persistent storage failed: ${messageOf(thrown)}`));
+    }
   }
 }
 

@@ -20,6 +20,7 @@ import {
 } from './store/observer.ts';
 import { WriteRequests } from './store/requests.ts';
 import { type Part, type QueryResult, type Reply, ResultReader } from './store/result.ts';
+import { RequestedSaves } from './store/saves.ts';
 import { Transaction, type TransactionOptions } from './store/transaction.ts';
 import { checkQuery, type DQLQueryArguments, encodeArguments, type Untyped } from './values.ts';
 
@@ -40,6 +41,8 @@ const CLOSE_WAIT_MS = 60_000;
 /** The documents of this device. */
 export class Store implements QueryExecuting {
   readonly ditto: Ditto;
+  /** @internal */
+  readonly saves = new RequestedSaves();
   readonly #connection: Connection;
   readonly #writes: WriteRequests;
   readonly #nesting = new Nesting();
@@ -72,12 +75,28 @@ export class Store implements QueryExecuting {
     args?: U,
   ): Promise<QueryResult<T>> {
     const isNested = this.#nesting.isInside;
-    const result = this.#execute<T>(query, args, isNested);
+    const result = this.#execute<T>(query, args, { isNested, isSave: false });
     return isNested ? this.#nesting.resumeInside(result) : result;
   }
 
-  async #execute<T>(query: string, args: DQLQueryArguments | undefined, isNested: boolean): Promise<QueryResult<T>> {
-    this.#requireOpen();
+  /** @internal Runs a statement of a requested save, for which `close` waits. */
+  executeSave<T>(query: string, args: DQLQueryArguments): Promise<QueryResult<T>> {
+    return this.#execute<T>(query, args, { isNested: false, isSave: true });
+  }
+
+  /** @internal The saves wait for an open transaction, so its callback cannot wait for them. */
+  whenSavesEnded(): Promise<unknown> | undefined {
+    return this.#nesting.isInside ? undefined : this.saves.whenEnded();
+  }
+
+  async #execute<T>(
+    query: string,
+    args: DQLQueryArguments | undefined,
+    { isNested, isSave }: { isNested: boolean; isSave: boolean },
+  ): Promise<QueryResult<T>> {
+    if (!isSave) {
+      this.#requireOpen();
+    }
     checkQuery(query);
     const call = { query, args: encodeArguments(args), isNested };
     const reader = new ResultReader<T>();
@@ -86,7 +105,10 @@ export class Store implements QueryExecuting {
       ? this.#connection.request<Reply>('store.execute', call, onPart)
       : this.#writes.send<Reply>('store.execute', call, onPart);
     const result = reader.takeResult(await reply);
-    await (result.commitID ? contentsRestored(this.#connection) : undefined);
+    if (result.commitID) {
+      this.ditto.storage.onWrite();
+      await contentsRestored(this.#connection);
+    }
     return result;
   }
 
@@ -185,7 +207,7 @@ export class Store implements QueryExecuting {
     return Object.freeze([...this.#fetchers]);
   }
 
-  /** @internal Cancels the observers and fetches, and lets the open transactions finish. */
+  /** @internal Cancels the observers and fetches, and lets the open transactions and the requested saves finish. */
   async close(): Promise<void> {
     for (const observer of this.#observers) {
       observer.cancel();
@@ -194,12 +216,13 @@ export class Store implements QueryExecuting {
       fetcher.abort(new DittoError('store/closed'));
     }
     this.#writes.close();
-    if (this.#transactions.size === 0 || this.#nesting.isInside) {
+    const saves = this.whenSavesEnded();
+    if ((this.#transactions.size === 0 && !saves) || this.#nesting.isInside) {
       return;
     }
     return new Promise((resolve) => {
       const timer = setTimeout(resolve, CLOSE_WAIT_MS);
-      Promise.allSettled(this.#transactions).then(() => {
+      Promise.allSettled([...this.#transactions, saves]).then(() => {
         clearTimeout(timer);
         resolve();
       });

@@ -16,6 +16,7 @@ import type {
   DocumentQuery,
   Draft,
   DraftOptions,
+  DraftState,
   QueryOptions,
   QueryState,
   RowOf,
@@ -64,7 +65,7 @@ export function useQuery(
   options?: MaybeGetter<QueryOptions | undefined>,
 ): QueryState<unknown> {
   const { read } = useBinding((ditto) => queryRequest(ditto, toValue(query), toValue(args), toValue(options)));
-  return gettersOf(read, QUERY_PROPERTIES);
+  return gettersOf<QueryState<unknown>>(read, QUERY_PROPERTIES);
 }
 
 /** Asks the server for the documents of a query while the component is mounted. */
@@ -74,12 +75,12 @@ export function useSubscription(
   options?: MaybeGetter<SubscriptionOptions | undefined>,
 ): SubscriptionState {
   const { read } = useBinding((ditto) => subscriptionRequest(ditto, toValue(query), toValue(args), toValue(options)));
-  return gettersOf(read, ['error']);
+  return gettersOf<SubscriptionState>(read, ['error']);
 }
 
 /** The live state of sync, with the undelivered and the refused work. */
 export function useSyncStatus(): SyncStatus {
-  return gettersOf(useBinding(statusRequest).read, STATUS_PROPERTIES);
+  return gettersOf<SyncStatus>(useBinding(statusRequest).read, STATUS_PROPERTIES);
 }
 
 /** Infers the document's type from `DittoCollections`. */
@@ -101,7 +102,7 @@ export function useDraft(
 ): Draft<Untyped> {
   const binding = useBinding((ditto) => draftRequest(ditto, toValue(collection), toValue(id), { ...toValue(options) }));
   const { read, actions } = bindDraft(binding, new InputDefaults(isInEffect, binding.signal.trigger));
-  return Object.assign(gettersOf(read, DRAFT_PROPERTIES), actions);
+  return Object.assign(gettersOf<DraftState<Untyped>>(read, DRAFT_PROPERTIES), actions);
 }
 
 /** Svelte has a context only while it renders or runs an effect. `$effect.tracking` would miss `bind:checked`. */
@@ -145,7 +146,7 @@ function useBinding<S extends LiveSource<object>>(requestOf: (ditto: Ditto | nul
   return binding;
 }
 
-function gettersOf<S, K extends keyof S>(read: () => S, names: readonly K[]): Pick<S, K> {
-  const properties = names.map((name) => [name, { enumerable: true, get: () => read()[name] }]);
-  return Object.defineProperties({} as Pick<S, K>, Object.fromEntries(properties));
+function gettersOf<S>(read: (name: keyof S) => unknown, names: readonly (keyof S)[]): S {
+  const properties = names.map((name) => [name, { enumerable: true, get: () => read(name) }]);
+  return Object.defineProperties({} as S, Object.fromEntries(properties));
 }

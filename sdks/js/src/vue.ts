@@ -86,7 +86,7 @@ export function useQuery(
   const { read } = useBinding((ditto) =>
     queryRequest(ditto, toValue(query), toDeepValue(args), toDeepValue<QueryOptions>(options)),
   );
-  return refsOf(read, QUERY_PROPERTIES);
+  return refsOf<QueryState<unknown>>(read, QUERY_PROPERTIES);
 }
 
 /** Asks the server for the documents of a query while the component is mounted. */
@@ -98,12 +98,12 @@ export function useSubscription(
   const { read } = useBinding((ditto) =>
     subscriptionRequest(ditto, toValue(query), toDeepValue(args), toDeepValue<SubscriptionOptions>(options)),
   );
-  return refsOf(read, ['error']);
+  return refsOf<SubscriptionState>(read, ['error']);
 }
 
 /** The live state of sync, with the undelivered and the refused work. */
 export function useSyncStatus(): StateRefs<SyncStatus> {
-  return refsOf(useBinding(statusRequest).read, STATUS_PROPERTIES);
+  return refsOf<SyncStatus>(useBinding(statusRequest).read, STATUS_PROPERTIES);
 }
 
 /** Infers the document's type from `DittoCollections`. */
@@ -127,7 +127,7 @@ export function useDraft(
     draftRequest(ditto, toValue(collection), toDeepValue(id), toDeepValue(options)),
   );
   const { read, actions } = bindDraft(binding);
-  return { ...refsOf(read, DRAFT_PROPERTIES), ...actions };
+  return { ...refsOf<DraftState<Untyped>>(read, DRAFT_PROPERTIES), ...actions };
 }
 
 /** Also unwraps the refs within the value, as in `{ limit }`. */
@@ -159,6 +159,6 @@ function useBinding<S extends LiveSource<object>>(requestOf: (ditto: Ditto | nul
   return binding;
 }
 
-function refsOf<S, K extends keyof S>(read: () => S, names: readonly K[]): StateRefs<Pick<S, K>> {
-  return Object.fromEntries(names.map((name) => [name, computed(() => read()[name])])) as StateRefs<Pick<S, K>>;
+function refsOf<S>(read: (name: keyof S) => unknown, names: readonly (keyof S)[]): StateRefs<S> {
+  return Object.fromEntries(names.map((name) => [name, computed(() => read(name))])) as StateRefs<S>;
 }

@@ -90,6 +90,30 @@ test('a draft', async (t) => {
     assert.equal(draft.isSaving, false);
   });
 
+  await scenario('copies its document once for all assignments of an event', MANUAL, async ({ draft }) => {
+    let inspections = 0;
+    class Probe {
+      get [Symbol.toStringTag]() {
+        inspections++;
+        return 'Probe';
+      }
+    }
+    draft.set('probe', new Probe());
+    inspections = 0;
+    for (let n = 0; n < 100; n++) {
+      draft.data.lines.push({ _id: `${n}` });
+      draft.data.lines[n].dish = 'tea';
+    }
+    assert.deepEqual([draft.isDirty, draft.data.lines.length], [true, 101]);
+    assert.ok(inspections < 20, `${inspections} inspections`);
+  });
+
+  await scenario('discards an assignment of the same event', MANUAL, ({ draft }) => {
+    draft.data.note = 'typed';
+    draft.discard();
+    assert.equal(draft.data.note, '');
+  });
+
   await scenario('saves what is pushed to the result of ??=', MANUAL, async ({ draft, read }) => {
     for (const ids of [['x'], ['y', 'z']]) {
       delete draft.data.lines;
@@ -176,4 +200,20 @@ test('a draft', async (t) => {
     await until(() => draft.stored.home.city === 'Rome');
     assert.deepEqual([draft.stored.constructor.city, initial.home.city], ['Oslo', 'Oslo']);
   });
+});
+
+test('closing finishes the requested saves', async (t) => {
+  const ditto = await openDatabase(t);
+  await ditto.store.execute("INSERT INTO orders DOCUMENTS ({'_id': 1, 'note': ''})");
+  const draft = compose(t, ditto, (vue) => vue.useDraft('orders', 1));
+  await until(() => draft.data);
+  draft.set('note', 'in flight');
+  await Promise.resolve();
+  draft.data.note = 'waiting';
+
+  await ditto.close();
+
+  const reopened = await openDatabase(t, undefined, ditto.absolutePersistenceDirectory);
+  const { items } = await reopened.store.execute('SELECT note FROM orders');
+  assert.deepEqual([items[0].value.note, draft.error], ['waiting', undefined]);
 });

@@ -130,6 +130,22 @@ async function testForm(t, tab, browser) {
     }),
   );
 
+  await t.test('the browser asks before it leaves the page while a save waits', async () => {
+    await tab.run(async () => {
+      globalThis.asksFirst = () => !dispatchEvent(new Event('beforeunload', { cancelable: true }));
+      await until(() => !asksFirst());
+      await new Promise((onLocked) => {
+        ditto.store.transaction(() => new Promise((unlock) => onLocked(Object.assign(globalThis, { unlock }))));
+      });
+    });
+    await tab.page.type('input', '?');
+    assert.equal(await tab.run(() => asksFirst()), true);
+    await tab.run(async () => {
+      unlock();
+      await until(() => !asksFirst());
+    });
+  });
+
   await t.test('the form follows its id, its options and the status', async () => {
     await tab.page.type('input', '!');
     await tab.run(async () => {

@@ -46,6 +46,24 @@ for (const name of runtimes) {
       });
     }
 
+    await t.test('the first write asks the browser to keep the data', { skip: name === 'node' }, async () => {
+      await tab.run(open, { directory: 'persisted' });
+      const requests = await tab.run(async () => {
+        let count = 0;
+        navigator.storage.persist = async () => ++count < 0;
+        await rows('SELECT * FROM notes');
+        await ditto.storage.status();
+        const afterRead = count;
+        await rows("INSERT INTO notes DOCUMENTS ({'_id': 1})");
+        await ditto.store.transaction((transaction) => transaction.execute("INSERT INTO notes DOCUMENTS ({'_id': 2})"));
+        await until(() => count > 0);
+        await ditto.close();
+        delete navigator.storage.persist;
+        return [afterRead, count];
+      });
+      assert.deepEqual(requests, [0, 1]);
+    });
+
     await t.test('deleteStore needs no key, and deletes no other database', async () => {
       const directory = 'fixture';
       await assert.rejects(tab.run(deleteStore, { directory, id: 'other' }), /holds the database "shop", not "other"/);

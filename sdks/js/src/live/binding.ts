@@ -25,6 +25,8 @@ export interface Signal {
   trigger(): void;
 }
 
+type StateOf<S extends LiveSource<object>> = ReturnType<S['getState']>;
+
 /** Connects a signal to the source of the latest request. Nothing runs before the first `follow`. */
 export class Binding<S extends LiveSource<object>> {
   readonly signal: Signal;
@@ -42,9 +44,9 @@ export class Binding<S extends LiveSource<object>> {
     return this.#source;
   }
 
-  readonly read = (): ReturnType<S['getState']> => {
+  readonly read = <K extends keyof StateOf<S>>(name: K): StateOf<S>[K] => {
     this.signal.track();
-    return this.#source.getState() as ReturnType<S['getState']>;
+    return (this.#source.getState() as StateOf<S>)[name];
   };
 
   follow(request: SourceRequest<S>): void {
@@ -66,12 +68,12 @@ export class Binding<S extends LiveSource<object>> {
   }
 }
 
-/** Returns the actions of the binding's present draft, and a reader of its state in which `data` is mutable. */
+/** Returns the actions of the binding's present draft, and a reader of its state's properties, among which `data` is mutable. */
 export function bindDraft(
   binding: Binding<DraftSource>,
   defaults?: InputDefaults,
 ): {
-  read(): DraftState<Fields>;
+  read<K extends keyof DraftState<Fields>>(name: K): DraftState<Fields>[K];
   actions: DraftActions<Fields>;
 } {
   const models = new WeakMap<DraftSource, DraftModel>();
@@ -80,10 +82,15 @@ export function bindDraft(
     return binding.source.actions;
   };
   return {
-    read() {
-      const model = models.get(binding.source) ?? new DraftModel(binding.source, binding.read, defaults);
+    read(name) {
+      const model = models.get(binding.source) ?? new DraftModel(binding.source, binding.signal, defaults);
       models.set(binding.source, model);
-      return { ...binding.read(), data: model.data };
+      // A loop of assignments reads `data` for each, so that must not record them.
+      if (name === 'data') {
+        return model.data as DraftState<Fields>[typeof name];
+      }
+      model.flush();
+      return binding.read(name);
     },
     actions: {
       set: (field, value) => flushedActions().set(field, value),

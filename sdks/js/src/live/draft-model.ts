@@ -1,4 +1,5 @@
-import { copyData, type Fields, fieldOf, isPlainObject } from '../plain-data.ts';
+import { copyData, type Fields, fieldOf, isPlainObject, isSameData } from '../plain-data.ts';
+import type { Signal } from './binding.ts';
 import type { DraftSource } from './draft.ts';
 import type { InputDefaults } from './input-defaults.ts';
 import { keyOf } from './key.ts';
@@ -9,7 +10,7 @@ const MUTATORS: unknown[] = ['copyWithin', 'fill', 'pop', 'push', 'reverse', 'sh
 /** Presents a draft as a mutable object, for `v-model` and `bind:value`. An assignment at any depth is an edit. */
 export class DraftModel {
   readonly #source: DraftSource;
-  readonly #track: () => unknown;
+  readonly #signal: Signal;
   readonly #defaults: InputDefaults | undefined;
   /** The empty arrays and objects that the app has just assigned to empty fields. Each stays for a microtask. */
   readonly #originals = new Set<{ target: object; name: string | symbol; value: object }>();
@@ -18,11 +19,14 @@ export class DraftModel {
   /** A copy of `#copied`. It is updated in place, so that an app can keep a list's element through remote changes. */
   readonly #root: Fields = {};
   #copied: Fields | undefined;
+  /** Whether the app has changed `#root` since it was copied. */
+  #isModified = false;
+  /** Whether the running write puts an object of the draft in a second place. */
+  #hasAlias = false;
 
-  /** @param track tells the framework that the running render depends on the draft */
-  constructor(source: DraftSource, track: () => unknown, defaults: InputDefaults | undefined) {
+  constructor(source: DraftSource, signal: Signal, defaults: InputDefaults | undefined) {
     this.#source = source;
-    this.#track = track;
+    this.#signal = signal;
     this.#defaults = defaults;
   }
 
@@ -30,13 +34,19 @@ export class DraftModel {
     return this.#read(() => this.#copied && (this.#wrap(this.#root) as Fields));
   }
 
-  /** Records edits that have bypassed the proxies: `(data.tags ??= []).push(tag)` changes the app's array, not its copy. */
+  /** Tells the source all assignments so far. */
   flush(): void {
+    this.#adoptOriginals();
+    this.#source.recordAssignments();
+  }
+
+  /** Repeats edits that have bypassed the proxies: `(data.tags ??= []).push(tag)` changes the app's array, not its copy. */
+  #adoptOriginals(): void {
     for (const original of this.#originals) {
       const { target, name, value } = original;
       if (Object.keys(value).length > 0) {
         this.#originals.delete(original);
-        this.#write(() => assign(target, name, this.#unwrap(value)));
+        this.#assign(target, name, value);
       }
     }
   }
@@ -44,8 +54,7 @@ export class DraftModel {
   readonly #handler: ProxyHandler<object> = {
     get: (target, name) => {
       if (Array.isArray(target) && MUTATORS.includes(name)) {
-        return (...args: unknown[]) =>
-          this.#wrap(this.#write(() => Reflect.get(target, name).apply(target, args.map(this.#unwrap))));
+        return (...args: unknown[]) => this.#wrap(this.#mutate(target, name, args));
       }
       const value = this.#read(() =>
         Object.hasOwn(target, name) ? this.#wrap(Reflect.get(target, name)) : Reflect.get(target, name),
@@ -57,7 +66,8 @@ export class DraftModel {
     set: (target, name, value) => this.#defaults?.offer(target, name, value) || this.#set(target, name, value),
     deleteProperty: (target, name) => {
       this.#defaults?.remove(target, name);
-      return this.#write(() => Reflect.deleteProperty(target, name));
+      this.#write(() => Object.hasOwn(target, name) && Reflect.deleteProperty(target, name));
+      return true;
     },
   };
 
@@ -67,30 +77,63 @@ export class DraftModel {
       const original = { target, name, value };
       this.#originals.add(original);
       queueMicrotask(() => {
-        this.flush();
+        this.#adoptOriginals();
         this.#originals.delete(original);
       });
     }
-    return this.#write(() => assign(target, name, this.#unwrap(value)));
+    this.#assign(target, name, value);
+    return true;
+  }
+
+  #assign(target: object, name: string | symbol, value: unknown): void {
+    this.#write(() => {
+      const next = this.#unwrap(value);
+      const former = Object.getOwnPropertyDescriptor(target, name)?.value;
+      return assign(target, name, next) && !isSameData(former, next);
+    });
+  }
+
+  #mutate(target: unknown[], method: string | symbol, args: unknown[]): unknown {
+    let result: unknown;
+    this.#write(() => {
+      // A copy for each push would make a loop quadratic.
+      const former = method === 'push' ? undefined : [...target];
+      result = Reflect.get(target, method).apply(target, args.map(this.#unwrap));
+      return former ? !isSameData(former, target) : args.length > 0;
+    });
+    return result;
   }
 
   #read<R>(read: () => R): R {
-    this.#track();
+    this.#signal.track();
     this.#catchUp();
     return read();
   }
 
-  #write<R>(write: () => R): R {
+  /** @param write returns whether it has changed anything. Otherwise an effect that assigns a derived value would run forever */
+  #write(write: () => boolean): void {
     this.#catchUp();
-    const result = write();
-    this.#source.replace(this.#root);
-    return result;
+    this.#hasAlias = false;
+    if (write()) {
+      this.#isModified = true;
+      this.#source.recordLater(this.#readRoot);
+      if (this.#hasAlias) {
+        this.flush(); // the next access then gives each place its own copy
+      }
+      this.#signal.trigger();
+    }
   }
 
+  readonly #readRoot = (): Fields => {
+    this.#adoptOriginals();
+    return this.#root;
+  };
+
   #catchUp(): void {
-    this.flush();
+    this.#adoptOriginals();
     const { data } = this.#source.getState();
-    if (data !== this.#copied) {
+    if ((data !== this.#copied || this.#isModified) && !this.#source.hasUnrecordedAssignments) {
+      this.#isModified = false;
       this.#copied = data;
       copyInto(this.#root, data ?? {}, new Set());
     }
@@ -106,7 +149,11 @@ export class DraftModel {
     return proxy;
   }
 
-  readonly #unwrap = (value: unknown): unknown => this.#targets.get(value as object) ?? copyData(value, this.#unwrap);
+  readonly #unwrap = (value: unknown): unknown => {
+    const target = this.#targets.get(value as object);
+    this.#hasAlias ||= target !== undefined;
+    return target ?? copyData(value, this.#unwrap);
+  };
 }
 
 /** Unlike `=`, this treats `__proto__` as a field. */

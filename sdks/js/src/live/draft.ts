@@ -6,6 +6,7 @@ import { focusedEditor } from './focus.ts';
 import { keyOf } from './key.ts';
 import { LiveSource, observeRows, type SourceRequest, type Stop } from './source.ts';
 import type { DraftActions, DraftOptions, DraftState } from './types.ts';
+import { UnloadGuard } from './unload-guard.ts';
 
 const EMPTY = { data: undefined, stored: undefined, isMissing: false, isDirty: false, isSaving: false };
 
@@ -40,6 +41,9 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
   #lastSave = Promise.resolve(true);
   /** The save that waits, with the fields as they were at the latest request to save. */
   #waiting: { values: Fields } | undefined;
+  /** The assignments to a mutable copy of `shown` that are not recorded yet. */
+  #assignments: { shown: Fields; editor: Element | undefined; readCopy(): Fields } | undefined;
+  readonly #unloadGuard = new UnloadGuard();
   #readError: DittoError | undefined;
   #saveError: DittoError | undefined;
 
@@ -66,7 +70,7 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
           "A draft's set takes a field's name and a value. Otherwise call edit",
         );
       }
-      this.replace({ ...this.getState().data, [field]: value });
+      this.#replace({ ...this.getState().data, [field]: value });
     },
     edit: (change) => {
       const copy = copyData(this.#requireData());
@@ -81,7 +85,7 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
           "A draft's edit must change its argument, and not return a new document",
         );
       }
-      this.replace(copy);
+      this.#replace(copy);
     },
     save: () => this.#enqueueSave(),
     discard: () => {
@@ -91,10 +95,38 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
     },
   };
 
-  /** Records each field in which this document differs from the shown one. */
-  replace(next: Fields): void {
-    const editor = focusedEditor();
-    if (!this.#edits.record(this.#requireData(), copyData(next), editor)) {
+  get hasUnrecordedAssignments(): boolean {
+    return this.#assignments !== undefined;
+  }
+
+  /** Records a mutable copy of `data` in a microtask, so that all assignments of one event cost one copy and one comparison. */
+  recordLater(readCopy: () => Fields): void {
+    if (!this.#assignments) {
+      this.#assignments = { shown: this.#requireData(), editor: focusedEditor(), readCopy };
+      const save = Promise.resolve().then(() => {
+        this.recordAssignments();
+        return this.#lastSave;
+      });
+      this.ditto?.store.saves.add(save);
+    }
+  }
+
+  recordAssignments(): void {
+    if (this.#assignments) {
+      const { shown, editor, readCopy } = this.#assignments;
+      const copy = readCopy();
+      this.#assignments = undefined;
+      this.#record(shown, copy, editor === focusedEditor() ? editor : undefined);
+    }
+  }
+
+  #replace(next: Fields): void {
+    this.#record(this.#requireData(), next, focusedEditor());
+  }
+
+  /** Records each field in which the next document differs from the shown one. */
+  #record(shown: Fields, next: Fields, editor: Element | undefined): void {
+    if (!this.#edits.record(shown, copyData(next), editor)) {
       return; // otherwise an effect that assigns a derived value would run forever
     }
     editor?.addEventListener('blur', this.#onBlur, { once: true });
@@ -124,6 +156,7 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
 
   /** Leaving is how many forms cancel, so it is no error. A cleanup may still save, and React may start the source again. */
   protected override onStop(): void {
+    this.#guardUnload();
     queueMicrotask(async () => {
       await this.#lastSave;
       const unsaved = this.#edits.unsaved();
@@ -163,6 +196,7 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
 
   /** The next user must neither see the edits nor become their author. */
   #dropUserData(): void {
+    this.recordAssignments();
     if (this.#inFlight) {
       this.#edits.acknowledge(this.#inFlight); // that save reports its own failure
     }
@@ -190,6 +224,7 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
         this.followUser();
         return this.#waiting === waiting && this.#save(waiting.values);
       });
+      this.ditto?.store.saves.add(this.#lastSave);
     }
     this.#refresh();
     return this.#lastSave;
@@ -206,7 +241,9 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
         await this.#write(changes);
         edits.acknowledge(changes);
         this.#isBehind = true;
-        this.restart();
+        if (!this.ditto?.isClosed) {
+          this.restart();
+        }
       } catch (thrown) {
         error = thrown as DittoError;
         this.#report(error, changes);
@@ -225,7 +262,7 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
     if (!this.ditto) {
       throw new DittoError('store/closed', 'The draft has no database yet. Enable the form once it is open');
     }
-    const { items } = await this.ditto.store.execute(
+    const { items } = await this.ditto.store.executeSave(
       `UPDATE ${this.#collection} APPLY CHANGES FROM :read TO :edited WHERE _id = :id RETURNING _id`,
       { read, edited, id: this.#id },
     );
@@ -263,5 +300,12 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
       isSaving,
       error: this.#saveError ?? this.#readError,
     });
+    this.#guardUnload();
+  }
+
+  /** A form that has left the screen can lose only what it is still saving. */
+  #guardUnload(): void {
+    const { isDirty, isSaving } = this.getState();
+    this.#unloadGuard.setActive(isDirty && (isSaving || this.isRunning));
   }
 }

@@ -94,7 +94,7 @@ export interface DraftState<T> {
   readonly isLoading: boolean;
   /** Whether this device lacks the document: it was deleted or evicted, or has not arrived. */
   readonly isMissing: boolean;
-  /** Whether an edit is not yet durable on this device. */
+  /** Whether an edit is not yet durable on this device. The browser then asks before it leaves the page. */
   readonly isDirty: boolean;
   readonly isSaving: boolean;
   /** Why reading or the latest save has failed. The edits stay. */

@@ -110,6 +110,9 @@ export class Transaction implements QueryExecuting {
     this.#hasEnded = true;
     const reply = await this.#context.writes.send<Reply>('transaction.commit', { transaction: this.#token });
     this.#commit.id = reply.commit;
+    if (reply.commit) {
+      this.store.ditto.storage.onWrite();
+    }
   }
 
   async #rollBack(): Promise<void> {

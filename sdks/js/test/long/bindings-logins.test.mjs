@@ -82,6 +82,27 @@ test('the bindings on a shared device', async (t) => {
     });
   }
 
+  const ownDepartures = {
+    'a logout': () => ditto.auth.logout(),
+    'a login of another user': () => logIn('next'),
+    'a logout that the next login does not await': () => Promise.all([ditto.auth.logout(), logIn('next')]),
+  };
+  for (const [name, leave] of Object.entries(ownDepartures)) {
+    await t.test(`${name} finishes the requested saves first`, async (t) => {
+      const { draft, failures } = await startEditing(t, name);
+      draft.save();
+      await Promise.resolve();
+      draft.set('text', 'waiting');
+      const saving = draft.save();
+      await leave();
+      assert.deepEqual([await saving, failures], [true, []]);
+      await until(() => ditto.auth.status.userID === (name === 'a logout' ? null : 'next'));
+      await logIn(name);
+      const { items } = await ditto.store.execute('SELECT text FROM notes WHERE _id.owner = :name', { name });
+      assert.equal(items[0].value.text, 'waiting');
+    });
+  }
+
   await t.test('a draft outlasts the expiry and the renewal of its login', async (t) => {
     const { draft } = await startEditing(t, 'eve', 5);
     await until(() => !ditto.auth.status.isAuthenticated);

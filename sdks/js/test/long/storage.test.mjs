@@ -37,8 +37,13 @@ test('a full quota heals in firefox', needs('firefox'), async (t) => {
     'dom.storageManager.prompt.testing.allow': true,
   };
   const tab = await (await launch(t, 'firefox', { prefs })).tab();
-  // A site has a fifth of the limit, unless it is persistent.
-  const enlarge = async () => assert.ok(await tab.run(() => ditto.isClosed || ditto.storage.persist()));
+  // A site has a fifth of the limit, unless it is persistent. So the user declines the request of the first write.
+  await tab.page.evaluateOnNewDocument(() => {
+    navigator.storage.persist = async () => false;
+  });
+  await tab.reload();
+  const enlarge = async () =>
+    assert.ok(await tab.run(() => ditto.isClosed || StorageManager.prototype.persist.call(navigator.storage)));
   await recoverFromFullDisk(tab, {}, { exhaust() {}, enlarge });
 });
 
