@@ -166,7 +166,7 @@ final class LoginAttempt {
             ConnectionFailure cause = failure instanceof ConnectionException known
                     ? known.failure()
                     : new ConnectionFailure(ConnectionFailure.Kind.OTHER, String.valueOf(failure.getMessage()));
-            outcome = LoginOutcome.Failed.unreachable(server, cause, failure);
+            outcome = LoginOutcome.Failed.ofConnection(server, cause, failure);
         }
         end(outcome);
     }

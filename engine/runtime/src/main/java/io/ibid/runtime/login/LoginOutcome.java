@@ -30,13 +30,13 @@ public sealed interface LoginOutcome {
                     error);
         }
 
-        static Failed unreachable(ServerAddress server, ConnectionFailure cause, IOException failure) {
+        /** The server may have responded, as it does when its login provider fails. */
+        static Failed ofConnection(ServerAddress server, ConnectionFailure cause, IOException failure) {
+            String summary = cause.isUnreachable()
+                    ? "Cannot reach the server " + server + " to log in"
+                    : "Cannot log in at the server " + server;
             return new Failed(
-                    cause,
-                    new IbidException(
-                            ErrorCode.AUTHENTICATION_FAILED,
-                            "Cannot reach the server " + server + " to log in: " + cause.text(),
-                            failure));
+                    cause, new IbidException(ErrorCode.AUTHENTICATION_FAILED, summary + ": " + cause.text(), failure));
         }
 
         /** Returns the outcome of a login that a logout or the closing of the database has overtaken. */

@@ -323,6 +323,18 @@ class LoginsTest {
     }
 
     @Test
+    void a_failing_provider_is_not_reported_as_an_unreachable_server() {
+        host.status = 503;
+        List<LoginOutcome> outcomes = new ArrayList<>();
+        logins.logIn(MAIN, new Logins.Secret("staff", "ann"), null, outcomes::add);
+        host.advance(0);
+
+        assertThat(((LoginOutcome.Failed) outcomes.getFirst()).error())
+                .hasMessageStartingWith("Cannot log in at the server")
+                .hasMessageContaining("503");
+    }
+
+    @Test
     void the_sets_of_a_login_last_through_a_restart() {
         connect();
 
