@@ -327,7 +327,7 @@ class LoginsTest {
         host.status = 503;
         List<LoginOutcome> outcomes = new ArrayList<>();
         logins.logIn(MAIN, new Logins.Secret("staff", "ann"), null, outcomes::add);
-        host.advance(0);
+        host.advance(100);
 
         assertThat(((LoginOutcome.Failed) outcomes.getFirst()).error())
                 .hasMessageStartingWith("Cannot log in at the server")
