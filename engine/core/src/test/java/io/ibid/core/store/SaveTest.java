@@ -17,10 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SaveTest {
     private static final String TOKEN = "{'id':'" + "A".repeat(43) + "','len':1,'metadata':{}}";
 
-    /** Leaves out the positions of an element that two peers have inserted. */
-    private static final String CONFLICTS = """
-            SELECT ARRAY (ARRAY v.value FOR v IN f.`values` END)
-                FOR f IN ifmissing(conflicts(c), []) WHEN NOT array_contains(f.path, 'at') END FROM c""";
+    private static final String CONFLICTS =
+            "SELECT ARRAY (ARRAY v.value FOR v IN f.`values` END) FOR f IN ifmissing(conflicts(c), []) END FROM c";
 
     private static String save(String read, String edited) {
         return "UPDATE c APPLY CHANGES FROM {'items': " + read + "} TO {'items': " + edited + "} WHERE _id = 1";
@@ -154,6 +152,7 @@ class SaveTest {
             (a INTEGER REQUIRED, b INTEGER) | {'a':1} | MISSING | {'a':1,'b':2} | MISSING | []
             (a INTEGER REQUIRED, b INTEGER) | {'a':1} | {'a':1,'b':2} | MISSING | MISSING | []
             LIST | [A{'x':1},B] | [A{'x':2},B] | [B,A{'x':3}] | [B,A{'x':3}] | [[3,2]]
+            LIST | [A,B,C,D] | [A,D,B,C] | [D,A,B,C] | [D,A,B,C] | []
             LIST | [A{'x':1}] | [A{'x':2}] | [A] | [A{'x':2}] | []
             LIST | [A{'x':1}] | [A{'x':{'y':1}}] | [A{'x':3}] | [A{'x':3}] | [[3,{'y':1}]]
             LIST | [A{'x':1}] | [] | [A{'x':3}] | [] | []

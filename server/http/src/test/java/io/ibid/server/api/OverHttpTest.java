@@ -49,6 +49,18 @@ final class OverHttpTest {
     }
 
     @Test
+    void a_save_keeps_what_another_client_has_written() {
+        server.execute("INSERT INTO cars DOCUMENTS ({'_id': 1, 'color': 'blue', 'note': 'dent'})");
+        HttpResponse<String> saved = server.execute("""
+                UPDATE cars APPLY CHANGES FROM {'color': 'red', 'note': 'new'} TO {'color': 'green'} WHERE _id = 1
+                RETURNING unsaved() AS unsaved, ARRAY s.value FOR s IN siblings(color) END AS colors""");
+        assertThat(saved.body())
+                .contains(
+                        "\"colors\":[\"green\",\"blue\"]",
+                        "\"unsaved\":[{\"path\":[\"note\"],\"reason\":\"changed\",\"stored\":\"dent\"}]");
+    }
+
+    @Test
     void collections_are_joined_as_in_the_sdk() throws Exception {
         server.execute("INSERT INTO customers DOCUMENTS ({'_id':'c1','name':'Ada'}), ({'_id':'c2','name':'Bob'})");
         server.execute("INSERT INTO orders DOCUMENTS ({'_id':'o1','of':'c1','at':{'city':'Rome'}})");

@@ -5,6 +5,7 @@ import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Node;
 import io.ibid.core.crdt.Sibling;
+import io.ibid.core.list.StoredList;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.data.Typing;
@@ -242,7 +243,7 @@ public class DocumentRow implements Row {
             for (int i = 0; i < map.size(); i++) {
                 Path path = parent.child(map.name(i));
                 List<Sibling> siblings = document.siblings(path);
-                if (isConflict(siblings)) {
+                if (isConflict(siblings) && !isPosition(map, path)) {
                     entries.add(Value.Struct.builder()
                             .put(
                                     "path",
@@ -256,6 +257,14 @@ public class DocumentRow implements Row {
                     visit(inner, path);
                 }
             }
+        }
+
+        /** Peers that add or move the same element of a list each write a position, which is no value of the app. */
+        private static boolean isPosition(Node.Branch entry, Path field) {
+            String name = field.key(field.depth() - 1);
+            return field.depth() > 2
+                    && (name.equals(StoredList.AT) || name.equals(StoredList.MOVED))
+                    && StoredList.isEntry(field.key(field.depth() - 2), entry.value());
         }
 
         /**
