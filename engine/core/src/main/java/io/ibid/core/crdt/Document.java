@@ -213,6 +213,17 @@ public final class Document {
         return Variants.siblings(this, path);
     }
 
+    /** Returns what the COUNTER at the path would show without its increments. */
+    public long counterBase(Path path) {
+        Slot slot = slots.get(new SlotKey(path, FieldType.COUNTER));
+        Dot epoch = Variants.currentEpoch(slot, epoch(path));
+        long base = 0;
+        for (int i = 0; slot != null && i < slot.size(); i++) {
+            base += slot.cell(i) instanceof Cell.Counter share && share.epoch().equals(epoch) ? share.base() : 0;
+        }
+        return base;
+    }
+
     /** Returns the greatest counter epoch that a removal has seen at the path, {@link Dot#ZERO} for none. */
     Dot epoch(Path path) {
         Dot epoch = epochs.isEmpty() ? null : epochs.get(path);

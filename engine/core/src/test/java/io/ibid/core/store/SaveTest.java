@@ -235,6 +235,17 @@ class SaveTest {
         assertThat(peer.written(save)).isEmpty();
     }
 
+    @Test
+    void a_repeated_addition_keeps_the_counts_since_the_first() {
+        ListPeer peer = new ListPeer(1, "LIST (n COUNTER)").insert("[]");
+        String save = save("[]", elements("[A{'n':2}]"));
+        peer.run(save);
+        peer.set("array_update(items, 'A', {'n': 3})");
+        assertThat(peer.run(save + " RETURNING unsaved()"))
+                .isEqualTo("[{'path':['items','A','n'],'reason':'changed','stored':3}]");
+        assertThat(peer.items()).isEqualTo(elements("[A{'n':3}]"));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             # type | read | edited | stored | unsaved

@@ -9,6 +9,7 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,6 +109,11 @@ public interface Row {
     /** Returns the CRDT type of a field that this row shows, or null if the row is no stored document. */
     default @Nullable FieldType typeAt(Path path) {
         return null;
+    }
+
+    /** Decodes the document, and returns what the COUNTER at each path would show without its increments. */
+    default ToLongFunction<Path> counterBases() {
+        return path -> 0;
     }
 
     /** Returns the collection of a stored document, and null for any other row. */

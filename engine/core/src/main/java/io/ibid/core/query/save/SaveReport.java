@@ -25,10 +25,10 @@ public final class SaveReport {
         warn(field, "stays removed, without the edit of this save");
     }
 
-    /** Reports the removal of a field that another write has changed. */
+    /** Reports an edit that gives way to the value of another write. */
     void staysChanged(SavedField field) {
         add(field, "changed", "stored", field.stored());
-        warn(field, "stays, although this save removes it");
+        warn(field, "keeps that change, without the edit of this save");
     }
 
     void warn(SavedField field, String outcome) {

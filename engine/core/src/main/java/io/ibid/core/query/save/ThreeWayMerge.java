@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes the value that a stored field has with the changes between a read copy and an edited one. It follows the
@@ -39,6 +41,9 @@ final class ThreeWayMerge {
     private final Set<Path> changedFields = new TreeSet<>();
 
     private final Set<String> movedIds = new TreeSet<>();
+
+    /** Null until it is needed, which is rare. */
+    private @Nullable ToLongFunction<Path> counterBases;
 
     /** The values that the user has seen in one field. */
     private record Copies(Value read, Value edited) {
@@ -105,17 +110,33 @@ final class ThreeWayMerge {
 
     private Value counter(SavedField field, ShapeKind kind, Value read, Value edited) {
         if (field.isInAddedElement()) {
-            // An insert states the number, so it must not be added to that of the same insert.
-            if (!isStillStored(edited, field.stored()) && !isAbsent(field.stored())) {
-                report.warn(field, "this save replaces that count, since it adds the element");
-            }
-            return edited;
+            return addedCounter(field, edited);
         }
         if (isAbsent(edited) && isAbsent(field.stored())) {
             return edited;
         }
         boolean isExact = !isAbsent(edited) && areEqual(read, field.stored());
         return isExact ? edited : difference(kind, difference(kind, edited, read), field.stored());
+    }
+
+    /** Both sides have added the counter's element. Their numbers are starts, which do not add up. */
+    private Value addedCounter(SavedField field, Value edited) {
+        if (isAbsent(field.stored()) || areEqual(edited, field.stored())) {
+            return edited;
+        }
+        if (field.storedType() == FieldType.COUNTER && areEqual(edited, baseOf(field))) {
+            report.staysChanged(field); // the start is there already, and the counts since then must stay
+            return field.stored();
+        }
+        report.warn(field, "this save replaces that count, since it adds the element");
+        return edited;
+    }
+
+    private Value baseOf(SavedField counter) {
+        if (counterBases == null) {
+            counterBases = counter.row().counterBases();
+        }
+        return Value.of(counterBases.applyAsLong(counter.path()));
     }
 
     /** Returns {@code to - from} for two values of a counter. An absent one is 0, and a COUNTER wraps at 64 bits. */

@@ -21,6 +21,7 @@ import io.ibid.core.value.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,6 +157,11 @@ public class DocumentRow implements Row {
     public @Nullable FieldType typeAt(Path path) {
         return record.guarded(() -> Optional.ofNullable(view.at(path)).map(View::fieldType))
                 .orElse(null);
+    }
+
+    @Override
+    public ToLongFunction<Path> counterBases() {
+        return record.document()::counterBase;
     }
 
     @Override
