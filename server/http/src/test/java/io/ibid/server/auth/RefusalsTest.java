@@ -347,8 +347,26 @@ final class RefusalsTest {
         assertThat(run(FIELDS)).contains("note:leak");
         assertFetches(token);
         logIn("ben", "true", "_id == 2");
-        run("DELETE FROM system:undelivered WHERE kind = 'content'");
+        run("DELETE FROM system:undelivered WHERE kind = 'content' AND user_id = 'ann'");
         assertThat(run("SELECT kind FROM system:undelivered")).isEqualTo("[{kind:change}]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"user_id = 'ann'", "user_id != 'ben'", "reason = 'otherUser'"})
+    void only_a_condition_that_asks_for_it_gives_up_another_users_work(String condition) throws IOException {
+        workOffline();
+        String id = run("SELECT _id FROM system:undelivered WHERE kind = 'change'")
+                .replaceAll("\\[\\{_id:|}]", "");
+        String discard = "DELETE FROM system:undelivered WHERE ";
+        app.getAuth().logout();
+        assertDenied(discard + "_id = '" + id + "'");
+        logIn("ben", "true", "_id == 2");
+        List.of("_id = '" + id + "'", "true", "reason != 'waiting'", "kind = 'content'")
+                .forEach(accident -> assertDenied(discard + accident));
+        assertThat(rows(app, "SELECT * FROM system:undelivered")).hasSize(2);
+
+        run(discard + "_id = '" + id + "' AND " + condition);
+        assertThat(run(FIELDS)).isEqualTo("[]");
     }
 
     @ParameterizedTest
