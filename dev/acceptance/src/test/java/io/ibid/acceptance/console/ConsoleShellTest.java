@@ -10,6 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.WindowType;
 
 /** Signing in, the bars, the policy, and the modules that all views share. */
 @InBrowser
@@ -33,6 +34,32 @@ class ConsoleShellTest {
 
         browser.awaitText("Sign in to Ibid");
         assertThat(browser.script("return sessionStorage.length")).isEqualTo(0L);
+    }
+
+    @Test
+    void signing_out_ends_the_other_tabs_and_the_history(ConsoleBrowser browser, Site site) {
+        browser.open(site, "/query?q=SELECT+'secret'+AS+s");
+        browser.press("Run");
+        browser.find(".query-history-entry");
+        String first = browser.driver().getWindowHandle();
+        browser.driver().switchTo().newWindow(WindowType.TAB);
+        try {
+            browser.open(site, NO_VIEW);
+            browser.press("Signed in as operator");
+            browser.press("Sign out");
+            browser.awaitText("Sign in to Ibid");
+        } finally {
+            browser.driver().close();
+            browser.driver().switchTo().window(first);
+        }
+
+        browser.awaitText("Sign in to Ibid");
+        assertThat(browser.script("return location.href + JSON.stringify([localStorage, sessionStorage])"))
+                .asString()
+                .doesNotContain("secret", site.key());
+        browser.fill("API key", site.key() + Keys.ENTER);
+        browser.press("Query");
+        browser.awaitText("Statements that you run are kept here");
     }
 
     @Test

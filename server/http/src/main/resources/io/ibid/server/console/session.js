@@ -27,6 +27,31 @@ const ROLES = ['read', 'write', 'admin', 'operator'];
 const STORAGE_PREFIX = 'ibid.key:';
 const storageName = (url) => STORAGE_PREFIX + url.pathname;
 
+/** Signing out removes the entries of `localStorage` whose names begin with this. */
+export const HISTORY_PREFIX = 'ibid.history:';
+
+/** The time of this browser's last sign-out. A tab keeps a copy with its keys, and so notices a later one even after it was frozen or closed. */
+const LAST_SIGN_OUT = 'ibid.signOut';
+const hasMissedSignOut = () => sessionStorage.getItem(LAST_SIGN_OUT) !== localStorage.getItem(LAST_SIGN_OUT);
+
+function removeEntries(storage, prefix) {
+  for (const name of Object.keys(storage)) {
+    if (name.startsWith(prefix)) storage.removeItem(name);
+  }
+}
+
+function forgetKeysOfTab() {
+  removeEntries(sessionStorage, STORAGE_PREFIX);
+  sessionStorage.removeItem(LAST_SIGN_OUT);
+}
+
+function keepKey(storage, url, key) {
+  if (hasMissedSignOut()) forgetKeysOfTab();
+  const lastSignOut = localStorage.getItem(LAST_SIGN_OUT);
+  if (lastSignOut !== null) sessionStorage.setItem(LAST_SIGN_OUT, lastSignOut);
+  storage.setItem(storageName(url), key);
+}
+
 /** @returns {Identity} it does not change while a view is shown */
 export const identity = () => session.get().identity;
 
@@ -42,36 +67,51 @@ export async function signIn(key, storage) {
   if (!/^[ -~]+$/.test(key)) throw new Error('An API key has only ASCII letters, digits and punctuation.');
   apiKey.set(key);
   const signedIn = await request('api/v5/whoami');
-  storage.setItem(storageName(location), key);
+  keepKey(storage, location, key);
   session.set({ phase: 'signedIn', identity: signedIn });
 }
 
-/** Removes the stored key for the pages at the paths that `isAffected` accepts. */
-function forgetKey(isAffected, error) {
-  for (const storage of [sessionStorage, localStorage]) {
-    for (const [name, key] of Object.entries(storage)) {
-      if (isAffected(name) && key === apiKey.get()) storage.removeItem(name);
-    }
-  }
+function endSession(error) {
   apiKey.set(null);
   session.set({ phase: 'signedOut', error });
 }
 
-/** Signs out, also of the other databases that were opened with this key. */
-export const signOut = () => forgetKey((name) => name.startsWith(STORAGE_PREFIX));
+/** Signs out of every database in every tab, and forgets the statements. */
+export function signOut() {
+  removeEntries(localStorage, STORAGE_PREFIX);
+  removeEntries(localStorage, HISTORY_PREFIX);
+  localStorage.setItem(LAST_SIGN_OUT, String(Date.now()));
+  followSignOut();
+}
 
-const dropRejectedKey = (error) => forgetKey((name) => name === storageName(location), error);
+function followSignOut() {
+  if (!hasMissedSignOut()) return;
+  forgetKeysOfTab();
+  if (session.get().phase !== 'signedIn') return;
+  endSession();
+  navigate('#/', { replace: true }); // the address may hold a statement
+}
+addEventListener('storage', followSignOut);
+addEventListener('pageshow', followSignOut);
+
+function dropRejectedKey(error) {
+  for (const storage of [sessionStorage, localStorage]) {
+    if (storage.getItem(storageName(location)) === apiKey.get()) storage.removeItem(storageName(location));
+  }
+  endSession(error);
+}
 
 /** Moves the key of a link `#key=KEY`, or `#key=KEY&view=/data`, from the address into this tab's storage. */
 function takeKeyFromAddress() {
   const [, key, view = '/'] = /^#key=(.*?)(?:&view=(\/.*))?$/.exec(location.hash) ?? [];
   if (key === undefined) return;
   navigate(`#${view}`, { replace: true });
-  sessionStorage.setItem(storageName(location), new URLSearchParams(`key=${key.replaceAll('+', '%2B')}`).get('key'));
+  keepKey(sessionStorage, location, new URLSearchParams(`key=${key.replaceAll('+', '%2B')}`).get('key'));
 }
 
 /** Signs in with the key of the address, or else with a stored one. */
 export async function restoreSession() {
+  if (hasMissedSignOut()) forgetKeysOfTab();
   takeKeyFromAddress();
   const storage = [sessionStorage, localStorage].find((each) => each.getItem(storageName(location)) !== null);
   if (!storage) {
@@ -93,7 +133,7 @@ export const serverUrl = () => new URL(identity().isDatabaseInPath ? '..' : '.',
 /** Opens the console of another database with the same key. */
 export function openDatabase(id, link = '#/') {
   const url = new URL(`${id}/`, serverUrl());
-  sessionStorage.setItem(storageName(url), apiKey.get());
+  keepKey(sessionStorage, url, apiKey.get());
   location.assign(url + link);
 }
 

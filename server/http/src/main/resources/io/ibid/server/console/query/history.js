@@ -1,16 +1,18 @@
 // The statements that were run in this browser, newest first. Each database has its own list.
 import { formatAge } from '../format.js';
 import { html } from '../html.js';
+import { HISTORY_PREFIX, session } from '../session.js';
 import { createStore, useStore } from '../store.js';
 import { Button, confirm } from '../ui/index.js';
 
 const MOST_ENTRIES = 50;
 const LONGEST_ENTRY = 20_000;
-const STORAGE_NAME = `ibid.history:${location.pathname}`;
+const STORAGE_NAME = HISTORY_PREFIX + location.pathname;
 
 const stored = () => JSON.parse(localStorage.getItem(STORAGE_NAME) ?? '[]');
 
 const entries = createStore(stored());
+session.subscribe(() => entries.set(stored())); // signing out clears the storage
 
 function save(next) {
   localStorage.setItem(STORAGE_NAME, JSON.stringify(next));
