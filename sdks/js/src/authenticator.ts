@@ -19,6 +19,8 @@ export type AuthenticationExpirationHandler = (ditto: Ditto, timeUntilExpiration
 
 type Question = { question: number; leftMs: number };
 
+const LAST_USER = 'SELECT user_id FROM system:peer_access WHERE is_local';
+
 /** Logs in at the database's server. All tabs share one user, and the login outlasts a reload. */
 export class Authenticator {
   /** The provider of `ibid serve --dev-token`. */
@@ -49,7 +51,9 @@ export class Authenticator {
     this.#waits = waits;
     this.#logouts = logouts;
     this.loginSupported = ditto.config.connect.mode === 'server';
-    this.ready = this.loginSupported ? new Promise((resolve) => this.#watchStatus(resolve)) : Promise.resolve();
+    this.ready = this.loginSupported
+      ? new Promise<void>((resolve) => this.#watchStatus(resolve)).then(() => this.#findExpiredUser())
+      : Promise.resolve();
   }
 
   /** @internal */
@@ -59,6 +63,30 @@ export class Authenticator {
 
   get status(): AuthenticationStatus {
     return this.#status;
+  }
+
+  /** Who uses the device, or null. Unlike {@link status}, it keeps a user whose login has expired, and who still works offline. */
+  get userID(): string | null {
+    return this.epochs.current.userID;
+  }
+
+  /** Calls the handler soon with {@link userID}, and after each login or logout in any tab. */
+  observeUser(handler: (userID: string | null) => void): Observer {
+    requireFunction(handler, 'The argument of observeUser');
+    let told: string | null | undefined;
+    let isStopped = false;
+    const report = () => {
+      if (!isStopped && told !== this.userID && !this.#ditto.isClosed) {
+        told = this.userID;
+        callHandler('A handler of the user', () => handler(this.userID));
+      }
+    };
+    const unsubscribe = this.epochs.subscribe(report);
+    this.ready.then(report);
+    return new Observer(() => {
+      isStopped = true;
+      unsubscribe();
+    });
   }
 
   /** Calls the handler soon, and after each change. */
@@ -184,6 +212,25 @@ export class Authenticator {
         onFirst();
       },
     );
+  }
+
+  /** The status omits a user whose login had expired before this instance opened. */
+  async #findExpiredUser(): Promise<void> {
+    const epoch = this.epochs.current;
+    if (epoch.userID !== null) {
+      return;
+    }
+    try {
+      const { items } = await this.#ditto.store.execute<{ user_id: string | null }>(LAST_USER);
+      const userID = items[0]?.value.user_id;
+      if (userID && this.epochs.current === epoch) {
+        this.epochs.onLogin(userID);
+      }
+    } catch (thrown) {
+      if (!this.#ditto.isClosed) {
+        Logger.warning(`Reading the last user failed: ${messageOf(thrown)}`);
+      }
+    }
   }
 
   #onStatus({ userID }: AuthenticationStatus): void {

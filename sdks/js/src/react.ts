@@ -15,7 +15,9 @@ import type {
   SubscriptionOptions,
   SubscriptionState,
   SyncStatus,
+  UserState,
 } from './live/types.ts';
+import { userRequest } from './live/user.ts';
 import { useLive, useOutcome, useSource } from './react/source.ts';
 import { useLoadedQuery } from './react/suspense.ts';
 import { useLiveQuery } from './react/volatile.ts';
@@ -113,6 +115,11 @@ export function useSubscription(
   options?: SubscriptionOptions,
 ): SubscriptionState {
   return useLive(subscriptionRequest(useDitto(), query, args, options))[0];
+}
+
+/** Who uses the device. It follows each login and logout, in any tab. */
+export function useUser(): UserState {
+  return useLive(userRequest(useDitto()))[0];
 }
 
 /** The live state of sync, with the undelivered and the refused work. */

@@ -23,7 +23,9 @@ import type {
   SubscriptionOptions,
   SubscriptionState,
   SyncStatus,
+  UserState,
 } from './live/types.ts';
+import { userRequest } from './live/user.ts';
 import type { Untyped } from './values.ts';
 
 export * from './live/types.ts';
@@ -76,6 +78,11 @@ export function useSubscription(
 ): SubscriptionState {
   const { read } = useBinding((ditto) => subscriptionRequest(ditto, toValue(query), toValue(args), toValue(options)));
   return gettersOf<SubscriptionState>(read, ['error']);
+}
+
+/** Who uses the device. It follows each login and logout, in any tab. */
+export function useUser(): UserState {
+  return gettersOf(useBinding(userRequest).read, ['userID']);
 }
 
 /** The live state of sync, with the undelivered and the refused work. */

@@ -34,7 +34,9 @@ import type {
   SubscriptionOptions,
   SubscriptionState,
   SyncStatus,
+  UserState,
 } from './live/types.ts';
+import { userRequest } from './live/user.ts';
 import { copyData } from './plain-data.ts';
 import type { Untyped } from './values.ts';
 
@@ -99,6 +101,11 @@ export function useSubscription(
     subscriptionRequest(ditto, toValue(query), toDeepValue(args), toDeepValue<SubscriptionOptions>(options)),
   );
   return refsOf<SubscriptionState>(read, ['error']);
+}
+
+/** Who uses the device. It follows each login and logout, in any tab. */
+export function useUser(): StateRefs<UserState> {
+  return refsOf(useBinding(userRequest).read, ['userID']);
 }
 
 /** The live state of sync, with the undelivered and the refused work. */

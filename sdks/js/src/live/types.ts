@@ -60,6 +60,11 @@ export interface RefusedWork {
   readonly fields?: Record<string, Untyped>;
 }
 
+export interface UserState {
+  /** Null before the first login and after a logout. A user whose login has expired stays. */
+  readonly userID: string | null;
+}
+
 export interface SyncStatus {
   /** `online` means a link to the server, or to any peer if the database has no server. */
   readonly connection: 'online' | 'connecting' | 'offline' | 'loginRejected';

@@ -38,6 +38,7 @@ test('the bindings on a shared device', async (t) => {
     await logIn('ann');
     await until(() => status.connection === 'online' && status.isComplete && status.userID === 'ann');
     link.down();
+    await ditto.store.execute("ALTER SYSTEM SET forbidden_writes = 'WARN'");
     await Promise.all([insert('ann'), insert('forbidden')]);
     await until(() => status.connection === 'offline' && status.undelivered === 2);
     link.up();
@@ -108,5 +109,42 @@ test('the bindings on a shared device', async (t) => {
     await until(() => !ditto.auth.status.isAuthenticated);
     await logIn('eve');
     assert.deepEqual([await draft.save(), draft.data.text], [true, 'typed']);
+  });
+
+  await t.test('every tab follows a logout and the next login', async (t) => {
+    await logIn('bob');
+    await until(() => otherTab.auth.userID === 'bob');
+    const user = compose(t, otherTab, (vue) => vue.useUser());
+    assert.equal(user.userID, 'bob');
+    const seen = [];
+    const observer = otherTab.auth.observeUser((userID) => seen.push(userID));
+    t.after(() => observer.stop());
+
+    await ditto.auth.logout();
+    await until(() => user.userID === null);
+    await assert.rejects(otherTab.store.execute("INSERT INTO notes DOCUMENTS ({'_id': {'owner': 'bob'}})"), {
+      code: 'query/permission-denied',
+    });
+    await logIn('sam');
+    await until(() => user.userID === 'sam');
+    await logIn('kim');
+    await until(() => user.userID === 'kim');
+    assert.deepEqual(seen, ['bob', null, 'sam', 'kim']);
+  });
+
+  await t.test('a tab that opens after the expiry has the user, and keeps its edits from the next one', async (t) => {
+    await logIn('max:2');
+    await insert('max');
+    await until(() => !ditto.auth.status.isAuthenticated);
+    const lateTab = await openDatabase(t, connect, ditto.absolutePersistenceDirectory);
+    assert.deepEqual([ditto.auth.userID, lateTab.auth.userID], ['max', 'max']);
+    const onError = () => {};
+    const draft = compose(t, lateTab, (vue) => vue.useDraft('notes', { owner: 'max' }, { autoSave: false, onError }));
+    await until(() => draft.data);
+    draft.set('text', 'typed');
+
+    await logIn('ida');
+    await until(() => lateTab.auth.userID === 'ida');
+    assert.equal(draft.isDirty, false);
   });
 });
