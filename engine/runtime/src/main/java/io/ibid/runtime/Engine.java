@@ -93,6 +93,7 @@ public final class Engine {
         this.observers = new Observers(runner, env, salvageRetry, host::observerExecutor, host::reportUnhandled);
         this.logins = new Logins(
                 database.databaseId(), host.logins(), LoginTarget.of(database), env.clock(), env.timers(), loop);
+        logins.view().users().forEach(database::onSavedLogin);
         CoalescingTimer loginRestart = new CoalescingTimer(env.timers(), logins::restartAfterFullHeap);
         database.readFailures().whenHeapWasFull(cause -> loginRestart.schedule(0));
         this.dialling = new Dialling(database, logins);

@@ -430,6 +430,14 @@ public final class Database {
         setLogin(login, () -> {}, failure -> {});
     }
 
+    /**
+     * Notes, before the loop runs, that the user has a saved login, and so has not logged out. An app that has moved to
+     * another server, or to none, then keeps writing as that user.
+     */
+    public void onSavedLogin(String userId) {
+        rights.onSavedLogin(userId);
+    }
+
     /** Returns the sets of this peer's own login. Loop only. */
     public OwnSets ownSets() {
         timers.assertOnLoop();

@@ -52,6 +52,8 @@ final class OwnRights implements OwnSets {
         BEFORE_FIRST_LOGIN,
         /** The store's user has not logged out, but this process has not got the saved login, which may be gone. */
         REOPENED,
+        /** As {@link #REOPENED}, but the saved login exists. It takes effect only if the app still names its server. */
+        REOPENED_WITH_LOGIN,
         LOGGED_IN,
         /** Lasts until the next login has taken effect, since the former user's documents are visible until then. */
         LOGGED_OUT
@@ -96,12 +98,20 @@ final class OwnRights implements OwnSets {
 
     // ---- logins
 
+    /** See {@link Database#onSavedLogin}. */
+    void onSavedLogin(String user) {
+        if (phase == Phase.REOPENED && user.equals(userId)) {
+            phase = Phase.REOPENED_WITH_LOGIN;
+        }
+    }
+
     void setLogin(Login login) {
         LoginSets next = login.sets();
         if (login.equals(Login.NONE)) {
             phase = phase == Phase.BEFORE_FIRST_LOGIN ? phase : Phase.LOGGED_OUT;
         } else {
-            if (phase == Phase.REOPENED && !login.grant().userId().equals(userId)) {
+            boolean isReopened = phase == Phase.REOPENED || phase == Phase.REOPENED_WITH_LOGIN;
+            if (isReopened && !login.grant().userId().equals(userId)) {
                 phase = Phase.LOGGED_OUT;
             }
             sets = next == null ? null : setsFor(login.grant().userId(), next);

@@ -73,6 +73,11 @@ public final class LoginView {
         return identifying;
     }
 
+    /** Returns the users of all kept logins, valid or not. */
+    public List<String> users() {
+        return logins.values().stream().map(ServerLogin::userId).toList();
+    }
+
     /** Returns whether the login at this server is the {@link #identifying} one. */
     public boolean isIdentifiedBy(ServerAddress server) {
         return identifying != null && identifying.equals(logins.get(server.toString()));

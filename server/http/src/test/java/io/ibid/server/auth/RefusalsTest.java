@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.Ditto;
 import io.ibid.DittoAttachment;
 import io.ibid.DittoAttachmentFetchResult;
+import io.ibid.DittoConfig;
 import io.ibid.DittoException;
+import io.ibid.DittoFactory;
 import io.ibid.DittoQueryResult;
 import io.ibid.DittoQueryResultItem;
 import io.ibid.DittoSyncSubscription;
@@ -199,6 +201,28 @@ final class RefusalsTest {
     }
 
     @Test
+    void an_app_that_has_dropped_its_server_keeps_writing_as_its_last_user() {
+        app.close();
+        app = DittoFactory.create(new DittoConfig.Builder("demo")
+                .persistenceDirectory(folder.resolve(ShopFixture.TILL))
+                .build());
+        run("UPDATE jobs SET price = 1 WHERE _id = 2");
+        restart(folder);
+        logIn("ben", "true", "true");
+        assertThat(run("SELECT user_id, reason FROM system:undelivered")).isEqualTo("[{reason:otherUser,user_id:ann}]");
+    }
+
+    @Test
+    void writes_fail_when_the_saved_login_is_gone() throws IOException {
+        app.close();
+        try (Stream<Path> files = Files.walk(folder.resolve(ShopFixture.TILL))) {
+            Files.delete(files.filter(file -> file.endsWith("logins")).findAny().orElseThrow());
+        }
+        restart(folder);
+        assertDenied("UPDATE jobs SET price = 1 WHERE _id = 1");
+    }
+
+    @Test
     void random_statements_leave_nothing_refused() {
         List<String> forms = List.of(
                 "INSERT INTO $c DOCUMENTS ({'_id': $i, 'n': $j})",
@@ -355,8 +379,8 @@ final class RefusalsTest {
     @ValueSource(strings = {"user_id = 'ann'", "user_id != 'ben'", "reason = 'otherUser'"})
     void only_a_condition_that_asks_for_it_gives_up_another_users_work(String condition) throws IOException {
         workOffline();
-        String id = run("SELECT _id FROM system:undelivered WHERE kind = 'change'")
-                .replaceAll("\\[\\{_id:|}]", "");
+        String id =
+                run("SELECT _id FROM system:undelivered WHERE kind = 'change'").replaceAll("\\[\\{_id:|}]", "");
         String discard = "DELETE FROM system:undelivered WHERE ";
         app.getAuth().logout();
         assertDenied(discard + "_id = '" + id + "'");

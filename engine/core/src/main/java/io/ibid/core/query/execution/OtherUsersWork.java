@@ -41,7 +41,8 @@ final class OtherUsersWork {
             throw new IbidException(
                     ErrorCode.PERMISSION_DENIED,
                     "Cannot give up the work on document " + Json.write(row.get("document_id")) + " in "
-                            + Json.write(row.get("collection")) + ": it belongs to the user " + Json.write(row.get(USER))
+                            + Json.write(row.get("collection")) + ": it belongs to the user "
+                            + Json.write(row.get(USER))
                             + ", who is not logged in. Add user_id = :user to the condition to say whose work is meant");
         }
     }

@@ -88,7 +88,8 @@ final class RemoveRun {
         if (!(work.get("collection") instanceof Value.Text(String name))) {
             return false;
         }
-        OtherUsersWork.requireMeant(work, remove.rows().access(), scope.limits.peer().userId());
+        OtherUsersWork.requireMeant(
+                work, remove.rows().access(), scope.limits.peer().userId());
         DocumentId id = DocumentId.of(work.get("document_id"));
         String user = work.get("user_id") instanceof Value.Text(String text) ? text : null;
         return work.get("attachment_id") instanceof Value.Text(String content)
