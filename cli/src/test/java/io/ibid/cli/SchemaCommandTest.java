@@ -201,7 +201,7 @@ final class SchemaCommandTest {
     @Test
     void check_names_each_misfit_and_changes_nothing() throws IOException {
         execute("""
-                INSERT INTO work DOCUMENTS ({'_id': 1, 'stauts': 'done'}), ({'_id': 2, 'status': 7, 'minutes': 30}),
+                INSERT INTO work DOCUMENTS ({'_id': 1, 'stauts': 'done'}), ({'_id': 2, 'status': 7, 'minutes': 2.5}),
                   ({'_id': 3, 'status': 'lost', 'minutes': 5, 'items': {'a': {'at': [0, 1], 'value': {'ok': 1}}, 'b': 1}})""");
         execute("INSERT INTO COLLECTION work (minutes COUNTER) DOCUMENTS ({'_id': 4, 'status': 'open', 'minutes': 1})");
         execute("INSERT INTO notes DOCUMENTS ({'_id': 1})");
@@ -210,11 +210,11 @@ final class SchemaCommandTest {
         Invocation check = served("schema", "check", file(WORK));
         assertThat(check.code()).isEqualTo(1);
         assertThat(check.out())
-                .hasLineCount(9)
+                .hasLineCount(8)
                 .containsPattern("work 1: .*stauts.*did you mean.*status")
                 .contains(
                         "work 1: status is REQUIRED",
-                        "work 2: minutes is declared as COUNTER, but stored as the REGISTER 30",
+                        "work 2: minutes is declared as COUNTER, but stored as the REGISTER 2.5",
                         "work 2: status must be a STRING, not 7",
                         "work 3: items.b is no element of a LIST",
                         "work 3: items[0].ok must be a BOOLEAN",
@@ -223,10 +223,10 @@ final class SchemaCommandTest {
         assertThat(check.err()).contains("the collection notes is not declared");
         assertThat(served("schema", "check", file(WORK), "--ignore-undeclared", "--format=json")
                         .out())
-                .hasLineCount(7)
+                .hasLineCount(6)
                 .startsWith("{\"_id\":1,\"collection\":\"work\",\"path\":\"status\",\"reason\":");
         assertThat(served("schema", "propose").output())
-                .contains("minutes COUNTER", "2 INTEGER, 1 COUNTER. No type shows all");
+                .contains("minutes COUNTER", "2 NUMBER, 1 COUNTER. No type shows all");
         assertThat(served("dql", "SELECT * FROM work").output()).isEqualTo(stored);
 
         served("schema", "set", file(WORK)).output();

@@ -44,7 +44,7 @@ final class DocumentCheck {
             return stored.value();
         }
         ShapeKind kind = declared.kind();
-        if (!declared.reads(stored.type())) {
+        if (!declared.reads(stored.type()) && !declared.readsInstead(stored.type(), stored.value())) {
             misfits.put(
                     path,
                     path + " is declared as " + (kind == ShapeKind.OBJECT ? ShapeKind.REGISTER : kind)

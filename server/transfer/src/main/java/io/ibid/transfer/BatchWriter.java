@@ -39,6 +39,9 @@ final class BatchWriter implements AutoCloseable {
      */
     private static final Pattern PLACE = Pattern.compile("(?s) \\(line \\d+, column \\d+\\).*");
 
+    /** An exported total includes the increments that devices still hold, which a start value would count again. */
+    private static final String AS_TOTALS = "/*+ {\"#undeclared\": true, \"#restart_counters\": true} */ ";
+
     private final DatabaseClient client;
     private final InputFile file;
     private final ImportOptions.Conflict conflict;
@@ -138,7 +141,7 @@ final class BatchWriter implements AutoCloseable {
         Value.Struct arguments =
                 Value.Struct.builder().put("documents", new Value.Array(values)).build();
         try (StatementResult result = client.execute(
-                UNDECLARED + "INSERT INTO " + into + " DOCUMENTS (:documents)" + conflict.clause(), arguments)) {
+                AS_TOTALS + "INSERT INTO " + into + " DOCUMENTS (:documents)" + conflict.clause(), arguments)) {
             processed += documents.size();
             written += result.mutatedIds().size();
             collections.add(target.collection());

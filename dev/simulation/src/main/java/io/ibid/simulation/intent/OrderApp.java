@@ -19,7 +19,7 @@ enum OrderApp {
             note STRING, guests COUNTER, tips COUNTER, seats MAP OF STRING, position REGISTER OF INTEGER, \
             lines LIST (dish STRING, served BOOLEAN, qty COUNTER, cook STRING), rows ARRAY"""),
 
-    /** Imitates {@link #RELEASED} on this build: without a schema, an INSERT that declares a counter sets it. */
+    /** Imitates {@link #RELEASED} on this build: its INSERT restarts the counters that it declares. */
     IMITATED(RELEASED.definitions),
 
     /** A backend at a server that has no schema. */
@@ -38,6 +38,10 @@ enum OrderApp {
     /** Returns the collection as the app's statements name it. */
     String collection() {
         return this == IMITATED ? declaration() : "orders";
+    }
+
+    String insertDirective() {
+        return this == IMITATED ? "/*+ {\"#restart_counters\": true} */ " : "";
     }
 
     private String declaration() {

@@ -68,17 +68,15 @@ final class OrderDraft {
     /** Fills in a new order. Its bread has a natural id too. */
     void create() {
         enter("note", unique("n"));
-        if (app == OrderApp.UNDECLARED) {
-            copy = copy.with("guests", Value.of(-1_000_000L * serial));
-            return;
-        }
         for (String counter : counters()) {
             long start = any(List.of(0L, 100L, 100L, 50L));
             copy = copy.with(counter, Value.of(start));
             startCounter(counter, start);
         }
-        enter("rows", array(List.of(newRow())));
-        setLines(List.of(newLine("bread", 0), newLine("e" + serial, 2)));
+        if (app != OrderApp.UNDECLARED) {
+            enter("rows", array(List.of(newRow())));
+            setLines(List.of(newLine("bread", 0), newLine("e" + serial, 2)));
+        }
     }
 
     Optional<String> edit(OrderEdit edit) {

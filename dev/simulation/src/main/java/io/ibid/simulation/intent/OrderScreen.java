@@ -70,6 +70,12 @@ final class OrderScreen {
         return stored.indexOf(field) >= 0 && !isSplit(field);
     }
 
+    /** Whether a field is stored as a counter, and no longer as the plain number that a server has inserted. */
+    boolean isCounter(String field) {
+        String query = "SELECT siblings(" + field + ")[0].type AS type FROM orders" + where();
+        return row(transaction.run("", query, "{}")).get("type").equals(Value.of("COUNTER"));
+    }
+
     private boolean isSplit(String field) {
         return !stored.get(field).equals(undeclared.get(field));
     }

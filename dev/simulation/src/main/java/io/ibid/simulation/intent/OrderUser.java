@@ -64,12 +64,12 @@ final class OrderUser {
                 intent.removed.add(Intent.ORDER);
                 screen.write(intent, "DELETE FROM orders" + screen.where(), Map.of(), false);
             } else if (choice >= 75 && choice < 90 && app == OrderApp.UNDECLARED) {
-                // The devices' values stay as they are, so the intent is empty. Both sides must warn instead.
-                update(
-                        random.nextBoolean()
-                                ? "SET guests = " + largeNumber()
-                                : "SET position = {'lat': " + serial + "}",
-                        false);
+                if (random.nextBoolean() && screen.isCounter("guests")) {
+                    setCounter(shown);
+                } else {
+                    // The devices' value stays as it is, so the intent is empty. Both sides must warn instead.
+                    update("SET position = {'lat': " + serial + "}", false);
+                }
             } else if (choice >= 85 && choice < 90 && features.contains(IntentFeature.STOCKTAKING)) {
                 setCounter(shown);
             } else {
@@ -95,7 +95,7 @@ final class OrderUser {
             screen.presentFields().forEach(intent::leaveAlone);
             screen.write(
                     intent.isCreation ? intent : screen.newIntent(),
-                    "INSERT INTO " + app.collection() + " DOCUMENTS (:order)" + policy,
+                    app.insertDirective() + "INSERT INTO " + app.collection() + " DOCUMENTS (:order)" + policy,
                     Map.of("order", draft.copy()),
                     false);
         }

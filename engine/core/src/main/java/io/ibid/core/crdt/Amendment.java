@@ -31,6 +31,15 @@ final class Amendment {
         return cells;
     }
 
+    /** Returns the live cells of a slot, without the shares that a RESTART hides. */
+    static SortedMap<Dot, Cell> countedCells(Document document, SlotKey key) {
+        Dot epoch = epochOf(document, key);
+        SortedMap<Dot, Cell> cells = cellsOf(document.slots.get(key));
+        cells.values()
+                .removeIf(cell -> cell instanceof Cell.Tomb || !epochOf(cell).equals(epoch));
+        return cells;
+    }
+
     static boolean isCounter(SlotKey key) {
         return key.type() == FieldType.COUNTER || key.type() == FieldType.PN_COUNTER;
     }

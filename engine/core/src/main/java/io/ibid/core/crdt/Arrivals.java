@@ -92,12 +92,18 @@ public final class Arrivals {
 
     /**
      * Returns the table after a local event, of these slots and of further cells with these dots unless null. The event
-     * is later than all that this table has, so nothing needs sorting.
+     * is later than all that this table has, so nothing needs sorting unless it has added the start of a counter.
      */
     public Arrivals retaining(@Nullable Dot[] cells, Slots slots) {
         @Nullable Dot[] kept = new Dot[dots.length + 1];
         place(cells, kept);
-        place(distinctDots(slots), kept);
+        Dot[] ofSlots = distinctDots(slots);
+        for (Dot dot : ofSlots) {
+            if (CounterStarts.isShared(dot) && indexOf(dot) < 0) {
+                return restrictedTo(distinctDots(cells, slots), PENDING);
+            }
+        }
+        place(ofSlots, kept);
         Dot[] live = new Dot[kept.length];
         long[] arrived = new long[kept.length];
         int n = 0;

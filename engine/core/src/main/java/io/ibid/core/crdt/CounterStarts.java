@@ -2,7 +2,9 @@ package io.ibid.core.crdt;
 
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,8 @@ public final class CounterStarts {
 
     /** Whether a cell is a start value, which has no increments. */
     public static boolean isStart(Dot event, Cell cell) {
-        return cell instanceof Cell.Counter counter && counter.base() != 0 && isShared(event);
+        return (cell instanceof Cell.Counter counter ? counter.base() != 0 : cell instanceof Cell.PnCounter)
+                && isShared(event);
     }
 
     /** Returns the start value that the inserts of one epoch share. */
@@ -74,23 +77,42 @@ public final class CounterStarts {
         return Actor.shared(identity.toByteArray());
     }
 
-    /**
-     * Returns the dot of a start, or null if the document cannot take one. Its time lies in the millisecond before the
-     * insert. The rest of the time is a hash of the value, because one dot must mean one cell.
-     *
-     * @param before the document's events before the insert
-     */
-    static @Nullable Dot dot(Path counter, Dot epoch, long value, Dot insert, VersionVector before) {
-        long milliseconds = HybridClock.milliseconds(insert.hlc()) - 1;
-        int hash = Long.hashCode(value);
-        Dot start = new Dot(HybridClock.at(milliseconds) | ((hash ^ (hash >>> 16)) & 0xffff), actor(counter, epoch));
-        boolean isCrowded = StoreThreshold.CROWDED_DOCUMENT_ACTORS.isReachedBy(
-                before.filter(CounterStarts::isShared).size());
-        return milliseconds <= 0 || isCrowded || before.covers(start) ? null : start;
+    /** One actor has cells in only one slot, so a PN counter gets another than the COUNTER at its path. */
+    static Actor actor(SlotKey counter, Dot epoch) {
+        Actor actor = actor(counter.path(), epoch);
+        return counter.type() == FieldType.COUNTER ? actor : Actor.shared(actor.bytes());
+    }
+
+    /** Returns the dot of a start. The rest of its time is a hash of the value, because one dot must mean one cell. */
+    static Dot dot(Actor actor, long milliseconds, Value value) {
+        int hash = Long.hashCode(
+                value instanceof Value.Float(double number)
+                        ? ~Double.doubleToLongBits(number)
+                        : ((Value.Int) value).value());
+        return new Dot(HybridClock.at(milliseconds) | ((hash ^ (hash >>> 16)) & 0xffff), actor);
+    }
+
+    static Cell cell(SlotKey counter, Dot epoch, Value start) {
+        return counter.type() == FieldType.COUNTER
+                ? new Cell.Counter(epoch, ((Value.Int) start).value(), 0)
+                : new Cell.PnCounter(start);
+    }
+
+    /** Whether a document has so many starts that only a write which needs one should add another. */
+    static boolean isCrowded(VersionVector events) {
+        return StoreThreshold.CROWDED_DOCUMENT_ACTORS.isReachedBy(
+                events.filter(CounterStarts::isShared).size());
+    }
+
+    /** Whether a document can take another start. Half of the actors that every release accepts remain for its writers. */
+    static boolean hasCapacity(Document document) {
+        return !StoreThreshold.WARNED_DOCUMENT_ACTORS.isReachedBy(
+                        2L * document.vv.filter(CounterStarts::isShared).size())
+                && DocumentBounds.hasCapacity(document.vv.size() + 1, document.arrivals.size() + 1);
     }
 
     /** Adds the cell of a shared event in place of its actor's earlier one. Returns false if the event is covered. */
-    static boolean add(Document document, SlotKey key, Dot event, Cell.Counter cell) {
+    static boolean add(Document document, SlotKey key, Dot event, Cell cell) {
         if (document.vv.covers(event)) {
             return false;
         }

@@ -204,6 +204,13 @@ public final class Document {
         return Variants.variant(slots.slot(index), epoch(slots.key(index).path()));
     }
 
+    /** As {@link #variant(int)}, and null if the document lacks the slot. */
+    @Nullable
+    Node variant(SlotKey key) {
+        Slot slot = slots.get(key);
+        return slot == null ? null : Variants.variant(slot, epoch(key.path()));
+    }
+
     /**
      * Returns the values that concurrent writes have left at the path, the shown one first. There is one element for
      * each live cell of a register or an attachment, and one for each other type. The list is empty if the field is

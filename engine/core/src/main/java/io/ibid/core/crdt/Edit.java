@@ -8,6 +8,7 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import io.ibid.core.value.ValueOrder;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -40,14 +41,17 @@ public final class Edit implements FieldWriter {
     /** Null unless the statement has begun with {@link #create}. */
     private @Nullable Creation creation;
 
-    private @Nullable Path unsharedStart;
     private Set<Path> keptFields = Set.of();
 
     /** Null while the writes replace all cells. */
     private @Nullable BiPredicate<Path, Value> keptValues;
 
-    /** @param epoch the epoch that the counters of concurrent inserts share */
-    private record Creation(Dot epoch, boolean existed, Predicate<Path> isDeclaredName) {}
+    /**
+     * @param epoch the epoch that the counters of concurrent inserts share
+     * @param isDeclaredName null if every counter must get its start
+     */
+    private record Creation(
+            Dot epoch, boolean existed, @Nullable Predicate<Path> isDeclaredName) {}
 
     Edit(Document document, Dot dot, VersionVector before) {
         if (Long.compareUnsigned(dot.hlc(), before.maxHlc()) <= 0) {
@@ -99,6 +103,15 @@ public final class Edit implements FieldWriter {
      *     actor, so the path must not contain the app's data, such as the id of an element
      */
     public void create(boolean hideHusks, Predicate<Path> isDeclaredName) {
+        beginCreation(hideHusks, isDeclaredName);
+    }
+
+    /** As {@link #create}, for an id that other peers insert too. Each counter gets its start, or its write fails. */
+    public void createWithOthers(boolean hideHusks) {
+        beginCreation(hideHusks, null);
+    }
+
+    private void beginCreation(boolean hideHusks, @Nullable Predicate<Path> isDeclaredName) {
         boolean exists = document.exists();
         creation = new Creation(exists ? Dot.ZERO : CounterStarts.latestDeletion(document), exists, isDeclaredName);
         insert(hideHusks);
@@ -237,27 +250,65 @@ public final class Edit implements FieldWriter {
         if (isSuperseded && isShown && insert.existed()) {
             return; // the copy in a stub has brought back a RESTART, which beats a start
         }
-        Dot start = value != 0 && insert.isDeclaredName().test(path)
-                ? CounterStarts.dot(path, epoch, value, dot, before)
-                : null;
         boolean wouldAddToHusk = isShown && !insert.existed() && current.equals(epoch);
-        boolean isUnshared = value != 0 && start == null;
-        if (isUnshared) {
-            unsharedStart = path;
-        }
-        if (isSuperseded || wouldAddToHusk || epoch.equals(dot) || isUnshared) {
+        if (isSuperseded || wouldAddToHusk || epoch.equals(dot) || !shareStart(key, epoch, Value.of(value), insert)) {
             restart(path, value);
-            return;
+        } else {
+            addToShare(key, epoch, 0);
         }
-        if (start != null) {
-            CounterStarts.add(document, key, start, new Cell.Counter(epoch, value, 0));
-        }
-        addToShare(key, epoch, 0);
     }
 
-    /** Returns a counter that this insert has restarted because its value was not 0, or null if there is none. */
-    public @Nullable Path unsharedStart() {
-        return unsharedStart;
+    /** Writes a start in the millisecond before this insert, unless it is 0. Returns false if the counter gets none. */
+    private boolean shareStart(SlotKey key, Dot epoch, Value value, Creation insert) {
+        if (ValueOrder.compare(value, Value.of(0)) == 0) {
+            return true;
+        }
+        Predicate<Path> isDeclaredName = insert.isDeclaredName();
+        if (isDeclaredName != null && (!isDeclaredName.test(key.path()) || CounterStarts.isCrowded(before))) {
+            return false;
+        }
+        boolean hasCapacity = CounterStarts.hasCapacity(document);
+        if (!hasCapacity && isDeclaredName == null) {
+            throw new IbidException(
+                    ErrorCode.QUERY_EVALUATION,
+                    "Cannot give the counter " + key.path() + " a start value, because " + name.get()
+                            + " has had too many. Insert 0 there and then increment, or use a new id");
+        }
+        long milliseconds = HybridClock.milliseconds(dot.hlc()) - 1;
+        Dot start = CounterStarts.dot(CounterStarts.actor(key, epoch), milliseconds, value);
+        return hasCapacity
+                && milliseconds > 0
+                && CounterStarts.add(document, key, start, CounterStarts.cell(key, epoch, value));
+    }
+
+    /** Returns the value that one variant other than a map has by now, or null. */
+    public @Nullable Node variant(Path path, FieldType type) {
+        return document.variant(slotKey(path, type));
+    }
+
+    /**
+     * Precedes a change of a counter. If the counter is absent, the plain number of the same name becomes its start.
+     *
+     * @param seesLatest whether the statement sees a number that is later than the counter, which must then start anew
+     */
+    public void startFromNumber(Path path, FieldType type, boolean seesLatest) {
+        SlotKey key = slotKey(path, type);
+        PlainStarts plain = PlainStarts.of(document, key);
+        if (plain == null) {
+            return;
+        }
+        Node counter = document.variant(key);
+        boolean isSeen = counter == null || (seesLatest && plain.writtenAt().compareTo(counter.dot()) > 0);
+        if (isSeen && !plain.show()) {
+            if (type == FieldType.COUNTER) {
+                restart(path, ((Value.Int) plain.number()).value());
+            } else {
+                pnSet(path, plain.number());
+            }
+        }
+        if (isSeen || plain.isCounted()) {
+            unset(path, FieldType.REGISTER);
+        }
     }
 
     /** Sets a counter, and discards the increments that this event has not seen. */
@@ -280,7 +331,7 @@ public final class Edit implements FieldWriter {
         addToShare(key, epoch, amount);
     }
 
-    /** Lets the {@link HiddenStarts} of a schema's counter count, before an increment drops their cells. */
+    /** Lets the {@link HiddenStarts} of a counter count, before an increment drops their cells. */
     public void revealStart(Path path) {
         HiddenStarts.reveal(document, slotKey(path, FieldType.COUNTER));
     }
@@ -323,7 +374,11 @@ public final class Edit implements FieldWriter {
 
     @Override
     public void pnSet(Path path, Value number) {
-        Slot slot = document.slots.get(slotKey(path, FieldType.PN_COUNTER));
+        SlotKey key = slotKey(path, FieldType.PN_COUNTER);
+        if (creation != null && document.variant(key) == null) {
+            shareStart(key, Dot.ZERO, number, creation); // without a start, this actor's share takes the number
+        }
+        Slot slot = document.slots.get(key);
         pnIncrement(path, slot == null ? number : PnSum.subtract(number, PnSum.of(slot)));
     }
 

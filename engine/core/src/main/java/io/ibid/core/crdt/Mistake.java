@@ -61,7 +61,7 @@ public final class Mistake {
             // Taking an amount off twice would change the counter, whereas removing a cell twice changes nothing.
             if (!Amendment.isCounter(key)
                     || !EventRanges.undoneIn(present.get()).contains(event)) {
-                damageOf(key, before).add(before, after, event, mistaken::contains);
+                damageOf(key, before, after).add(before, after, event, mistaken::contains);
             }
         }
     }
@@ -128,13 +128,15 @@ public final class Mistake {
         return keys;
     }
 
-    private SlotDamage damageOf(SlotKey key, Document before) {
+    private SlotDamage damageOf(SlotKey key, Document before, Document after) {
         Dot epoch = Amendment.epochOf(before, key);
         SlotDamage damage = damages.get(key);
         // A RESTART between two mistaken commits has replaced all that the first one did.
         if (damage == null || !damage.lastEpoch.equals(epoch)) {
             Slot slot = before.slots.get(key);
-            damage = new SlotDamage(key, slot == null || !slot.isLive(), epoch);
+            boolean wasAbsent = (slot == null || !slot.isLive())
+                    && !SlotDamage.startsFromNumber(key, before, after, this::includes);
+            damage = new SlotDamage(key, wasAbsent, epoch);
             damages.put(key, damage);
         }
         return damage;

@@ -52,6 +52,9 @@ final class SlotDamage {
         SortedMap<Dot, Cell> written = countedCells(after);
         old.keySet().removeAll(written.keySet());
         written.keySet().removeIf(before.vv::covers);
+        if (startsFromNumber(key, before, after, isMistaken)) {
+            written.keySet().removeIf(CounterStarts::isShared);
+        }
         if (Amendment.isCounter(key)) {
             written.forEach((dot, share) ->
                     added = plus(added, minus(total(share), takeEarlierTotal(old, dot, share))));
@@ -62,6 +65,16 @@ final class SlotDamage {
         lastEpoch = Amendment.epochOf(after, key);
         lastEvent = event;
         hasLeftValue = !written.isEmpty();
+    }
+
+    /**
+     * Whether a commit has begun a counter with a plain number that is no mistake. That start must stay, because the
+     * increments of other peers count from it.
+     */
+    static boolean startsFromNumber(SlotKey key, Document before, Document after, Predicate<Dot> isMistaken) {
+        PlainStarts plain =
+                Amendment.isCounter(key) && before.variant(key) == null ? PlainStarts.of(before, key) : null;
+        return plain != null && !isMistaken.test(plain.writtenAt()) && plain.isStartOf(after);
     }
 
     /** Drops a change of the counter between two values, which another writer's increment has taken back. */
@@ -94,12 +107,7 @@ final class SlotDamage {
 
     /** Returns the live cells, without the shares that a RESTART hides. */
     SortedMap<Dot, Cell> countedCells(Document document) {
-        Dot epoch = Amendment.epochOf(document, key);
-        SortedMap<Dot, Cell> cells = Amendment.cellsOf(document.slots.get(key));
-        cells.values()
-                .removeIf(cell ->
-                        cell instanceof Cell.Tomb || !Amendment.epochOf(cell).equals(epoch));
-        return cells;
+        return Amendment.countedCells(document, key);
     }
 
     /** Takes the share that an increment has replaced out of the map, and returns its total. */
@@ -130,7 +138,7 @@ final class SlotDamage {
                 : new Cell.PnCounter(sum);
     }
 
-    private static Value total(Cell share) {
+    static Value total(Cell share) {
         return share instanceof Cell.Counter counter
                 ? Value.of(counter.base() + counter.increment())
                 : ((Cell.PnCounter) share).increment();

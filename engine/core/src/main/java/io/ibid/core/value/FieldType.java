@@ -1,5 +1,7 @@
 package io.ibid.core.value;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The CRDT type of a field. One key of a document may hold a variant of each type side by side. A read without a type
  * definition sees the variant with the greatest dot, and {@link #rank} breaks ties.
@@ -23,5 +25,19 @@ public enum FieldType {
      */
     public int rank() {
         return rank;
+    }
+
+    public boolean isCounter() {
+        return this == COUNTER || this == PN_COUNTER;
+    }
+
+    /** Returns a value as a counter of this type holds it. Returns null if it does not fit, or this is no counter. */
+    public @Nullable Value asCount(Value value) {
+        if (value instanceof Value.Float(double number) && this == COUNTER) {
+            return number == Math.rint(number) && Math.abs(number) < 0x1p63 ? Value.of((long) number) : null;
+        }
+        boolean isNumber =
+                value instanceof Value.Int || (value instanceof Value.Float(double number) && Double.isFinite(number));
+        return isNumber && isCounter() ? value : null;
     }
 }

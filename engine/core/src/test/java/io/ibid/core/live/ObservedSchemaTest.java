@@ -10,6 +10,7 @@ import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -56,9 +57,12 @@ class ObservedSchemaTest {
             LiveRun.Watcher watcher = run.watch(Statement.prepare(QUERIES.getFirst(), DECLARED), "{}");
             run.settle();
             run.commit(tx -> tx.update(
-                    "c", LiveRun.id(1), List.of(new Modification.Increment(Path.of("n"), 5)), Typing.FLEXIBLE));
+                    "c",
+                    LiveRun.id(1),
+                    List.of(new Modification.Set(Path.of("n", "a"), Value.of(5))),
+                    Typing.FLEXIBLE));
             run.settle();
-            assertThat(watcher.warnings).singleElement().asString().contains("n holds 5 as COUNTER");
+            assertThat(watcher.warnings).singleElement().asString().contains("n holds", "as MAP");
         }
     }
 

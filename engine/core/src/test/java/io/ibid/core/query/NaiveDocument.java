@@ -43,13 +43,31 @@ final class NaiveDocument {
         FieldType shownType(@Nullable FieldDefinition definition, boolean strict) {
             if (definition != null || strict) {
                 FieldType type = definition == null ? FieldType.REGISTER : definition.type();
-                return time(type) == NEVER ? null : type;
+                if (time(type) != NEVER) {
+                    return type;
+                }
+                return shownType(null, false) == FieldType.REGISTER && numberFor(type) != null
+                        ? FieldType.REGISTER
+                        : null;
             }
             long latest = latest();
             return FIRST_SHOWN.stream()
                     .filter(it -> latest != NEVER && time(it) == latest)
                     .findFirst()
                     .orElse(null);
+        }
+
+        /** The register's value if a counter of this type can hold it. */
+        private @Nullable Value numberFor(FieldType type) {
+            return NaiveFields.count(type, values.getOrDefault(FieldType.REGISTER, Value.MISSING));
+        }
+
+        /** The type of the counter that was written last, whatever hides it. */
+        @Nullable
+        FieldType counter() {
+            FieldType later =
+                    time(FieldType.PN_COUNTER) > time(FieldType.COUNTER) ? FieldType.PN_COUNTER : FieldType.COUNTER;
+            return time(later) == NEVER ? null : later;
         }
 
         Value shown(@Nullable FieldDefinition definition, boolean strict) {
@@ -121,7 +139,7 @@ final class NaiveDocument {
         return Value.Struct.of(visible);
     }
 
-    private Field at(List<String> path) {
+    Field at(List<String> path) {
         Field field = root;
         for (String name : path) {
             field = field.children.computeIfAbsent(name, unused -> new Field());
@@ -133,6 +151,25 @@ final class NaiveDocument {
         Field field = at(path);
         field.values.put(type, value);
         field.times.put(type, time);
+    }
+
+    /** Lets a counter continue the plain number that the statement sees. */
+    void startFromNumber(List<String> path, FieldType type, boolean seesLatest) {
+        Field field = at(path);
+        Value number = field.numberFor(type);
+        long written = field.time(FieldType.REGISTER);
+        if (number != null && (field.time(type) == NEVER || (seesLatest && written > field.time(type)))) {
+            set(path, type, number, written);
+        }
+        if (written == field.time(type)) {
+            unsetNumber(path, type);
+        }
+    }
+
+    void unsetNumber(List<String> path, FieldType counter) {
+        if (at(path).numberFor(counter) != null) {
+            unset(path, FieldType.REGISTER);
+        }
     }
 
     void mark(List<String> path, long time) {

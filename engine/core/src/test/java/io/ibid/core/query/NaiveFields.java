@@ -65,16 +65,29 @@ record NaiveFields(List<FieldDefinition> definitions, boolean strict, long time)
     }
 
     void assign(NaiveDocument document, List<String> path, Value value) {
+        FieldType counter = definition(path) == null ? document.at(path).counter() : null;
+        Value count = counter == null ? null : count(counter, value);
+        if (counter != null && !strict && document.at(path).shownType(null, false) == counter) {
+            require(count != null || !(value instanceof Value.Float || value instanceof Value.Text), "a count");
+        }
+        if (counter != null && count != null) {
+            setCounter(document, path, counter, count);
+            if (!strict) {
+                return;
+            }
+        } else if (counter != null && value.equals(Value.NULL)) {
+            document.unset(path, counter);
+        }
         switch (type(path, value)) {
             case REGISTER -> document.set(path, FieldType.REGISTER, value, time);
             case ATTACHMENT -> {
                 require(isToken(value), "a token");
                 document.set(path, FieldType.ATTACHMENT, value, time);
             }
-            case COUNTER -> document.set(path, FieldType.COUNTER, integer(value), time);
+            case COUNTER -> setCounter(document, path, FieldType.COUNTER, integer(value));
             case PN_COUNTER -> {
                 require(NaiveOperators.kind(value).equals("number"), "a number");
-                document.become(path, value, time);
+                setCounter(document, path, FieldType.PN_COUNTER, value);
             }
             case MAP -> {
                 require(value instanceof Value.Struct, "an object");
@@ -87,6 +100,44 @@ record NaiveFields(List<FieldDefinition> definitions, boolean strict, long time)
                 }
             }
         }
+    }
+
+    void setCounter(NaiveDocument document, List<String> path, FieldType type, Value count) {
+        document.startFromNumber(path, type, false);
+        document.unsetNumber(path, type);
+        if (type == FieldType.COUNTER) {
+            document.set(path, type, count, time);
+        } else {
+            document.become(path, count, time);
+        }
+    }
+
+    /** Adds to a counter. An undeclared one has the type of the number that is stored. */
+    void increment(NaiveDocument document, List<String> path, FieldType named, Value amount) {
+        boolean isDeclared = definition(path) != null;
+        FieldType shown = document.at(path).shownType(null, false);
+        Value stored = document.at(path).shown(null, false);
+        FieldType type = named;
+        if (!isDeclared && shown == FieldType.COUNTER) {
+            type = shown;
+        } else if (!isDeclared
+                && (shown == FieldType.PN_COUNTER
+                        || (stored instanceof Value.Float && count(FieldType.COUNTER, stored) == null))) {
+            type = FieldType.PN_COUNTER;
+        }
+        document.startFromNumber(path, type, !isDeclared);
+        document.add(path, type, type == FieldType.COUNTER ? integer(amount) : amount, time);
+    }
+
+    /** Returns a value as a counter of this type holds it, or null. */
+    static @Nullable Value count(FieldType type, Value value) {
+        if (!(value instanceof Value.Int || value instanceof Value.Float)) {
+            return null;
+        }
+        if (type == FieldType.COUNTER && NaiveFunctions.whole(value) instanceof Value.Int whole) {
+            return whole;
+        }
+        return type == FieldType.PN_COUNTER ? value : null;
     }
 
     static Value integer(Value value) {
@@ -115,7 +166,8 @@ record NaiveFields(List<FieldDefinition> definitions, boolean strict, long time)
             }
             return any;
         }
-        boolean same = shown == type
+        boolean same = shown != null
+                && (shown == type || shown.isCounter() || type.isCounter())
                 && (type == FieldType.MAP || ValueOrder.canonicallyEqual(seen.shown(definition, strict), value));
         if (!same) {
             assign(document, path, value);

@@ -265,19 +265,19 @@ final class NaiveStore {
             case Assignment.Increment increment -> {
                 fields.requireApplicable(path, FieldType.COUNTER);
                 Value amount = NaiveFields.integer(before.evaluate(increment.amount()));
-                document.add(path, FieldType.COUNTER, amount, time);
+                fields.increment(document, path, FieldType.COUNTER, amount);
             }
             case Assignment.Restart restart -> {
                 fields.requireApplicable(path, FieldType.COUNTER);
                 Expression value = restart.value();
                 Value start = value == null ? Value.of(0) : NaiveFields.integer(before.evaluate(value));
-                document.set(path, FieldType.COUNTER, start, time);
+                fields.setCounter(document, path, FieldType.COUNTER, start);
             }
             case Assignment.PnIncrement increment -> {
                 fields.requireApplicable(path, FieldType.PN_COUNTER);
                 Value amount = before.evaluate(increment.amount());
                 NaiveFields.require(NaiveOperators.kind(amount).equals("number"), "a number");
-                document.add(path, FieldType.PN_COUNTER, amount, time);
+                fields.increment(document, path, FieldType.PN_COUNTER, amount);
             }
             case Assignment.Default reset -> reset(document, shown, path, fields);
             case Assignment.Nested nested -> throw new AssertionError(nested);
@@ -293,6 +293,9 @@ final class NaiveStore {
     private static void unset(NaiveDocument document, List<String> path, NaiveFields fields) {
         Command.FieldDefinition definition = fields.definition(path);
         document.unset(path, definition != null ? definition.type() : fields.strict() ? FieldType.REGISTER : null);
+        if (definition != null) {
+            document.unsetNumber(path, definition.type());
+        }
     }
 
     private void reset(NaiveDocument document, NaiveDocument shown, List<String> path, NaiveFields fields) {

@@ -1,18 +1,22 @@
 package io.ibid.core.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.decision.RedatingDecision;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,13 +25,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The start values and the increments of a counter that two tills, a and b, and a server, s, write. */
 @Tag("slow")
 class CounterStartTest {
+    private static final String NOTHING = " ON ID CONFLICT DO NOTHING";
+    private static final String RESTARTING = "/*+ {\"#restart_counters\": true} */ ";
+
     private final UndoneStore hub = new UndoneStore();
     private final List<ListPeer> peers =
             List.of(new ListPeer(2, "COUNTER"), new ListPeer(3, "COUNTER"), new ListPeer(hub.server, "COUNTER"));
     private long mistake;
 
+    /** A capital letter names the same store without the schema. */
     private ListPeer peer(String name) {
-        return peers.get("abs".indexOf(name));
+        ListPeer peer = peers.get("absABS".indexOf(name) % 3);
+        return "abs".contains(name) ? peer : peer.withoutSchema();
     }
 
     private void play(String steps) {
@@ -45,9 +54,11 @@ class CounterStartTest {
             case "creates" -> peer.run("INSERT INTO c" + document);
             case "upserts" -> peer.run("INSERT INTO c" + document + " ON ID CONFLICT DO UPDATE");
             case "seeds" -> peer.run("INSERT INTO c INITIAL" + document);
-            case "declares" -> peer.raw("INSERT INTO COLLECTION c (items COUNTER)" + document);
+            case "declares" -> peer.raw("INSERT INTO COLLECTION c (items COUNTER)" + document + NOTHING);
+            case "imports" -> peer.raw(RESTARTING + "INSERT INTO COLLECTION c (items COUNTER)" + document);
             case "renews" -> peer.run("DELETE FROM c", "INSERT INTO c" + document);
             case "adds" -> peer.run("UPDATE c APPLY items INCREMENT BY " + operand);
+            case "pays" -> peer.run("UPDATE c APPLY items PN_INCREMENT BY " + operand);
             case "sets" -> peer.run("UPDATE c SET items = " + operand);
             case "notes" -> peer.run("INSERT INTO c DOCUMENTS ({'_id': 1, 'note': 'x'}) ON ID CONFLICT DO UPDATE");
             case "unsets" -> peer.run("UPDATE c UNSET items");
@@ -58,7 +69,9 @@ class CounterStartTest {
             case "pulls" -> {
                 TestUnit unit = TestUnit.since(peer(operand).store, 0);
                 unit.reception = UndoneStore.settling(
-                        peer.equals(peer("s")) ? Reception.Settlement.ALL_EDITS : Reception.Settlement.OWN_EDITS);
+                        peer.store.equals(hub.server)
+                                ? Reception.Settlement.ALL_EDITS
+                                : Reception.Settlement.OWN_EDITS);
                 TestUnit.pull(peer.store, unit);
             }
             default -> throw new AssertionError(verb);
@@ -79,7 +92,7 @@ class CounterStartTest {
             97 | a inserts 1, b pulls a, a deletes, a inserts 100, a adds -5, b deletes, b inserts 100, b adds -3
             100 | a inserts 1, b pulls a, b adds 40, a deletes, a inserts 100, b adds 1
             100 | a inserts 1, b pulls a, b adds 40, a renews 100
-            95 | a declares 100, a adds -5, b inserts 100, b adds -3
+            95 | a imports 100, a adds -5, b inserts 100, b adds -3
             92 | a inserts 100, a adds -8, b upserts 92
             92 | a inserts 100, a adds -5, s pulls a, a evicts, a inserts 100, a adds -3
             # A SET that calculates with the counter is an increment.
@@ -94,19 +107,19 @@ class CounterStartTest {
             5 | a inserts 0, b pulls a, a adds 5, b sets CASE WHEN items > 0 THEN items - 1 ELSE 0 END
             # A tombstone that the insert has not seen hides nothing.
             95 | s inserts 7, s deletes, a inserts 100, a adds -5
-            95 | s declares 7, s deletes, a inserts 100, a adds -5
-            8 | s declares 7, s deletes, a inserts 0, a adds 5, b inserts 0, b adds 3
-            92 | s declares 7, s deletes, a inserts 100, a adds -5, s pulls a, b inserts 100, b adds -3
-            7 | s declares 7, s deletes, b pulls s, a inserts 0, a adds 1, s pulls a, a adds 2, a pulls b, a adds 4
-            92 | s declares 7, s deletes, b pulls s, a inserts 100, a adds -5, b pulls a, b adds -3
+            95 | s imports 7, s deletes, a inserts 100, a adds -5
+            8 | s imports 7, s deletes, a inserts 0, a adds 5, b inserts 0, b adds 3
+            92 | s imports 7, s deletes, a inserts 100, a adds -5, s pulls a, b inserts 100, b adds -3
+            7 | s imports 7, s deletes, b pulls s, a inserts 0, a adds 1, s pulls a, a adds 2, a pulls b, a adds 4
+            92 | s imports 7, s deletes, b pulls s, a inserts 100, a adds -5, b pulls a, b adds -3
             95 | s inserts 1, s deletes, s inserts 2, s deletes, a inserts 100, a adds -5
-            100 | s declares 7, b pulls s, b adds 1, s sets 9, s deletes, s pulls b, a inserts 100
-            95 | s declares 7, s deletes, b declares 8, b deletes, a inserts 100, a adds -5, s pulls a, a pulls b
-            5 | a declares 7, a deletes, b inserts 0, b adds 5, s pulls b, s notes, b pulls s
+            100 | s imports 7, b pulls s, b adds 1, s sets 9, s deletes, s pulls b, a inserts 100
+            95 | s imports 7, s deletes, b imports 8, b deletes, a inserts 100, a adds -5, s pulls a, a pulls b
+            5 | a imports 7, a deletes, b inserts 0, b adds 5, s pulls b, s notes, b pulls s
             # Of two inserts, only one has seen the tombstone.
             92 | s inserts 7, s deletes, a pulls s, a inserts 100, a adds -5, b inserts 100, b adds -3
             8 | s inserts 0, s deletes, b pulls s, a inserts 0, a adds 5, b inserts 0, b adds 3
-            9 | s declares 7, s deletes, a pulls s, a inserts 0, a adds 5, b inserts 0, b adds 3, a pulls b, b adds 1
+            9 | s imports 7, s deletes, a pulls s, a inserts 0, a adds 5, b inserts 0, b adds 3, a pulls b, b adds 1
             4 | a inserts 0, a adds 40, s pulls a, s deletes, s inserts 0, b inserts 0, b adds 3, s pulls b, a adds 9, b adds 1
             # An insert revives a husk. DO NOTHING keeps its count, and a plain one starts the counter.
             6 | s inserts 0, a pulls s, a adds 5, s deletes, a pulls s, a inserts 0, a adds 1
@@ -131,16 +144,78 @@ class CounterStartTest {
             97 | s inserts 100, s sets 0, s regrets, s undoes, b inserts 100, b adds -3
             100 | s inserts 100, b inserts 50, s pulls b, s regrets, s undoes
             10 | s inserts 7, a pulls s, s renews 100, s regrets, a adds 3, s undoes
+            # A statement's own declaration gives a start value too, but an import restarts.
+            8 | a declares 0, A adds 5, b declares 0, B adds 3
+            92 | a declares 100, A adds -5, b declares 100, B adds -3
+            92 | a inserts 100, a adds -8, s imports 92
+            # A plain number is a start value.
+            99 | A inserts 100, A adds -1
+            99 | A inserts 100.0, A adds -1
+            7 | S inserts 7
+            92 | S inserts 100, a pulls s, b pulls s, a adds -5, B adds -3
+            92 | S upserts 100, a pulls s, b pulls s, a sets items - 5, b sets items - 3
+            8 | A inserts 0, A adds 5, B inserts 0, B adds 3
+            92 | A inserts 100, A adds -5, B inserts 100, B adds -3
+            42 | A inserts 100, A adds -5, b inserts 50, b adds -3
+            97 | A inserts 100, A adds -3, B inserts 0, B adds 0
+            92 | A seeds 100, A adds -5, B seeds 100, B adds -3
+            42 | s inserts 50, s adds -5, A seeds 100, A adds -3
+            5 | s inserts 0, s adds 5, A seeds 100
+            49 | A inserts 100, A adds -1, A unsets, A sets 50, A adds -1
+            49 | A inserts 100, A adds -1, A renews 50, A adds -1
+            MISSING | S inserts 7, a pulls s, a unsets
+            # It stays one if it meets the counter only in a merge.
+            5 | A inserts 0, A adds 5, B inserts 0
+            5 | A inserts 0, A adds 5, B inserts 0, B notes
+            8 | A inserts 0, A adds 5, B inserts 0, b pulls a, B adds 3
+            45 | A inserts 100, A adds -5, B inserts 50
+            105 | B inserts 100, a inserts 0, a adds 5
+            20 | a inserts 1, a sets 20, B inserts 50
+            92 | A inserts 100, A adds -8, B upserts 92
+            5 | S inserts 7, a pulls s, a adds -1, S sets items - 1
+            99 | S inserts 7, a pulls s, S sets 100, a adds -1
+            97 | S inserts 7, a pulls s, S sets 100, b pulls s, a adds -1, s pulls a, B adds -2
+            25 | A inserts 0, b pulls a, A adds 5, B sets 20
+            # A write without the schema keeps the counter.
+            49 | A inserts 100, A adds -1, A sets 50, A adds -1
+            100 | a inserts 10, s pulls a, S sets 100
+            49 | a inserts 10, s pulls a, S upserts 50, a pulls s, a adds -1
+            9 | a inserts 10, s pulls a, a adds -1, S upserts 10
+            16 | a inserts 10, s pulls a, a adds 5, S sets items + 1
+            16 | a inserts 10, s pulls a, a adds 5, S pays 1.0
+            null | a inserts 10, s pulls a, S sets NULL
+            # An undo keeps the plain number from which a mistake has counted.
+            100 | S inserts 100, S adds -50, s regrets, s undoes
+            97 | S inserts 100, a pulls s, S adds -50, s regrets, s undoes, a adds -3
+            97 | S inserts 100, a pulls s, a adds -3, S adds -50, s regrets, s pulls a, s undoes
+            100 | S inserts 100, s sets 5, s regrets, s undoes
             """)
     void all_peers_end_with_the_same_count(String count, String steps) {
         play(steps);
         syncAll();
         assertThat(peers).extracting(ListPeer::items).containsOnly(count);
+        assertThat(peers).extracting(peer -> peer.withoutSchema().items()).containsOnly(count);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            8.5 | S inserts 10, a pulls s, b pulls s, A pays -1, B pays -0.5
+            3.5 | A inserts 2.5, A adds 1
+            8.5 | A inserts 0, A pays 5.5, B inserts 0, B pays 3
+            5.5 | A inserts 0, A pays 5.5, B inserts 0
+            4.5 | A inserts 1, A pays 0.5, b pulls a, A adds 1, B sets items + 2
+            49.5 | A inserts 1, A pays 0.5, A sets 50, A pays -0.5
+            97.0 | S inserts 100.0, a pulls s, S pays -50, s regrets, s undoes, A pays -3
+            """)
+    void a_plain_number_starts_a_pn_counter(String count, String steps) {
+        play(steps);
+        syncAll();
+        assertThat(peers).extracting(peer -> peer.withoutSchema().items()).containsOnly(count);
     }
 
     @Test
     void copies_that_a_deletion_has_not_seen_leave_no_husk() {
-        play("s declares 7, s deletes, a inserts 100, a adds -5, s pulls a, a deletes");
+        play("s imports 7, s deletes, a inserts 100, a adds -5, s pulls a, a deletes");
         syncAll();
 
         assertThat(peers).allSatisfy(peer -> assertThat(peer.store.scan("c")).isEmpty());
@@ -167,6 +242,7 @@ class CounterStartTest {
             COUNTER | NULL | items = items + 1 | 2
             MAP OF COUNTER | {'n':0} | items.n = items.n + 1 | {'n':2}
             MAP OF COUNTER | {'m':0,'n':0} | items.n = items.m + 1 | {'m':0,'n':1}
+            PN_COUNTER | 10.5 | items = items + 1 | 12.5
             LIST (n COUNTER) | [{'_id':'a','n':0}] | items = array_update(items, 'a', {'n': 1}) | [{'_id':'a','n':2}]
             """)
     void nested_counters_start_and_count_alike(String type, String start, String assignment, String result) {
@@ -180,24 +256,35 @@ class CounterStartTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            MAP OF COUNTER | {'m':5,'n':5} | 1
-            MAP OF COUNTER | {'n':0} | 0
-            LIST (n COUNTER) | [{'_id':'a','n':5}] | 1
-            LIST (n COUNTER) | [{'_id':'a','n':0}] | 0
-            (n COUNTER) | {'n':5} | 0
+            MAP OF COUNTER | {'m':5,'n':5} | items.n = items.n + 1 | {'m':5,'n':7}
+            LIST (n COUNTER) | [{'_id':'a','n':5}] | items = array_update(items, 'a', {'n': 6}) | [{'_id':'a','n':7}]
             """)
-    void an_insert_that_expects_others_warns_if_it_restarts(String type, String start, int warnings) {
-        ListPeer peer = new ListPeer(1, type);
-        play(peer, "inserts", start);
-        assertThat(peer.warnings).hasSize(warnings).allMatch(text -> text.contains("a COUNTER in the field items"));
-        assertThat(new ListPeer(2, type).insert(start).warnings).isEmpty();
+    void an_insert_that_expects_others_starts_every_counter(
+            String type, String start, String assignment, String result) {
+        List<ListPeer> tills = List.of(new ListPeer(1, type), new ListPeer(2, type));
+        for (ListPeer till : tills) {
+            play(till, "inserts", start);
+            till.run("UPDATE c SET " + assignment);
+        }
+        tills.getFirst().syncWith(tills.getLast());
+        assertThat(tills).extracting(ListPeer::items).containsOnly(result);
+    }
+
+    @Test
+    void an_insert_that_expects_others_fails_if_a_counter_gets_no_start() {
+        ListPeer peer = new ListPeer(1, "MAP OF COUNTER");
+        String stock = IntStream.rangeClosed(0, StoreThreshold.WARNED_DOCUMENT_ACTORS.intValue() / 2)
+                .mapToObj(i -> "'k" + i + "': 1")
+                .collect(Collectors.joining(", ", "{", "}"));
+        assertThatThrownBy(() -> play(peer, "inserts", stock))
+                .hasMessageContaining("Insert 0 there and then increment");
+        assertThat(peer.store.scan("c")).isEmpty();
     }
 
     @Test
     void an_id_that_is_inserted_again_and_again_has_a_bounded_vector() {
         for (int day = 1; day <= 40; day++) {
-            play("a deletes, a inserts " + day);
-            assertThat(peer("a").warnings).hasSize(day > 32 ? 1 : 0);
+            play("a deletes, a creates " + day);
             assertThat(peer("a").items()).isEqualTo(String.valueOf(day));
             assertThat(peer("a").document().vv().size()).isEqualTo(1 + Math.min(day, 32));
         }
@@ -244,9 +331,10 @@ class CounterStartTest {
             Random random = new Random(seed);
             CounterStartTest history = new CounterStartTest();
             for (int step = 0; step < 24; step++) {
-                String name = List.of("a", "b", "s").get(random.nextInt(3));
+                String name =
+                        List.of("a", "b", "s", "a", "b", "s", "A", "B", "S").get(random.nextInt(9));
                 String write = writes.get(random.nextInt(writes.size()));
-                history.play(name + " " + (write.equals("pulls " + name) ? "inserts 100" : write));
+                history.play(name + " " + (write.equalsIgnoreCase("pulls " + name) ? "inserts 100" : write));
             }
             history.play("a inserts 1");
             history.syncAll();

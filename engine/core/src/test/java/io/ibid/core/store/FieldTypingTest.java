@@ -70,11 +70,11 @@ class FieldTypingTest {
     // ---- several typed values under one key
 
     @Test
-    void an_increment_does_not_touch_a_register_of_the_same_name() {
+    void an_increment_makes_a_counter_of_a_plain_number() {
         store.upsert("{\"_id\":\"x\",\"cnt\":10}");
         store.update("x", increment("cnt", 1));
-        assertThat(shown()).isEqualTo("{\"cnt\":1}");
-        assertThat(store.read("x", Typing.STRICT)).isEqualTo("{\"_id\":\"x\",\"cnt\":10}");
+        assertThat(shown()).isEqualTo("{\"cnt\":11}");
+        assertThat(store.read("x", Typing.STRICT)).isEqualTo("{\"_id\":\"x\"}");
     }
 
     @Test

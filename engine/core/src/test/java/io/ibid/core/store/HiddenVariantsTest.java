@@ -19,12 +19,11 @@ final class HiddenVariantsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            COUNTER              | 10      | 100
-            COUNTER              | 0       | 100
-            PN_COUNTER           | 10      | 0
+            COUNTER              | 10      | true
+            PN_COUNTER           | 10      | [0]
             LIST                 | []      | [1]
             REGISTER (a INTEGER) | {'a':1} | {'a':2}
-            MAP OF COUNTER       | {'a':1} | {'a':2}
+            MAP OF COUNTER       | {'a':1} | {'a':true}
             MAP                  | {'a':1} | 'text'
             """)
     void the_writer_and_the_reader_both_warn(String type, String declared, String undeclared) {
@@ -56,7 +55,7 @@ final class HiddenVariantsTest {
     @Test
     void a_declared_write_warns_once_and_ends_the_warnings_of_reads() {
         ListPeer peer = new ListPeer(1, "COUNTER").insert("10");
-        peer.raw("UPDATE c SET items = 100");
+        peer.raw("UPDATE COLLECTION c (items REGISTER) SET items = 100");
         String decrement = "UPDATE c APPLY items INCREMENT BY -1 WHERE items > 0";
         peer.run(decrement);
         assertWarned(peer, decrement);

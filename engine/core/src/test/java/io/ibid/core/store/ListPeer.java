@@ -37,6 +37,13 @@ final class ListPeer {
                 StatementOptions.FLEXIBLE.withSchema(Schemas.parse("COLLECTION c (note STRING, items " + type + ")"));
     }
 
+    /** Returns the same store as a peer without the schema uses it. */
+    ListPeer withoutSchema() {
+        ListPeer peer = new ListPeer(store, "STRING");
+        peer.options = StatementOptions.FLEXIBLE;
+        return peer;
+    }
+
     /** Runs statements in one transaction, and returns the first column of their rows. */
     List<Value> run(StatementOptions with, String... statements) {
         List<Value> values = new ArrayList<>();

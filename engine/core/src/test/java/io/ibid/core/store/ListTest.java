@@ -301,20 +301,34 @@ class ListTest {
     }
 
     @Test
-    void a_statement_without_the_declaration_warns_and_loses_nothing() {
-        one.insert(ABC);
-        for (StatementOptions mode : List.of(StatementOptions.FLEXIBLE, StatementOptions.STRICT)) {
-            for (String statement : List.of(
-                    "UPDATE c SET items = array_append(items, 1)",
-                    "UPDATE c SET items = [1]",
-                    "UPDATE c SET items = array_append(items, 2)",
-                    "UPDATE c SET items = array_append(items, note)",
-                    "INSERT INTO c DOCUMENTS ({'_id': 1, 'items': []}) ON ID CONFLICT DO UPDATE")) {
-                one.run(mode, statement);
-                assertThat(one.warnings).as(statement).anyMatch(text -> text.contains("items holds a list"));
-                assertThat(one.ids()).isEqualTo("abc");
-            }
+    void a_statement_without_the_declaration_writes_the_stored_list() {
+        one.insert("[]");
+        one.raw("UPDATE c SET items = array_append(items, {'_id': 'a'}, {'_id': 'b'})");
+        assertThat(one.ids()).isEqualTo("ab");
+        one.raw("UPDATE c SET items = array_move(items, 'b', 'a')");
+        assertThat(one.ids()).isEqualTo("ba");
+        one.raw("UPDATE c SET items = [{'_id': 'a'}, {'_id': 'c'}]");
+        assertThat(one.ids()).isEqualTo("ac");
+        assertThat(one.warnings).isEmpty();
+        for (String policy : List.of("UPDATE", "UPDATE_LOCAL_DIFF")) {
+            one.raw("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': [{'_id': '%s'}]}) ON ID CONFLICT DO %s"
+                    .formatted(policy, policy));
+            assertThat(one.ids()).isEqualTo(policy);
         }
+    }
+
+    @Test
+    void strict_mode_hides_no_list_behind_an_array() {
+        one.insert(ABC);
+        for (String statement : List.of(
+                "UPDATE c SET items = [1]",
+                "INSERT INTO c DOCUMENTS ({'_id': 1, 'items': []}) ON ID CONFLICT DO UPDATE")) {
+            assertThatThrownBy(() -> one.run(StatementOptions.STRICT, statement))
+                    .hasMessageContaining("items holds a list");
+        }
+        one.run(StatementOptions.STRICT, "UPDATE c SET items = array_append(items, 1)");
+        assertThat(one.warnings).anyMatch(text -> text.contains("items holds a list"));
+        assertThat(one.ids()).isEqualTo("abc");
     }
 
     @Test

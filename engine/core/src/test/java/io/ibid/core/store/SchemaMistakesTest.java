@@ -18,7 +18,7 @@ final class SchemaMistakesTest {
             LIST          | [{'_id':'a'}] | array_delete(items, 'unknown')
             LIST REQUIRED | [{'_id':'a'}] | array_update(items, 'a', {'ok': true})
             LIST          | null          | array_move(items, 'a', NULL)
-            COUNTER       | 30            | items + 15
+            COUNTER       | 30.5          | items + 15
             INTEGER       | 2.5           | items * 2
             INTEGER       | 2.5           | items
             ARRAY         | 'a,b'         | array_append(items, 'c')

@@ -26,12 +26,12 @@ final class SchemaModel {
                 .put("_id", id)
                 .put("r", valued(register(root, "r", SchemaModel::string)))
                 .put("s", register(root, "s", SchemaModel::string))
-                .put("i", register(root, "i", SchemaModel::integer))
-                .put("n", register(root, "n", SchemaModel::number))
+                .put("i", plain(root, "i", SchemaModel::integer))
+                .put("n", plain(root, "n", SchemaModel::number))
                 .put("b", register(root, "b", value -> only(value instanceof Value.Bool, value)))
-                .put("t", field(root, "t", FieldType.COUNTER, Node::value))
+                .put("t", counter(root, "t"))
                 .put("x", anyValue(root.field("x")))
-                .put("m", map(root, "m", map -> pair(map).with("t", field(map, "t", FieldType.COUNTER, Node::value))))
+                .put("m", map(root, "m", map -> pair(map).with("t", counter(map, "t"))))
                 .put("q", map(root, "q", map -> withA(pair(map))))
                 .put("d", map(root, "d", SchemaModel::numbers))
                 .put("o", register(root, "o", value -> withA(object(value))))
@@ -73,13 +73,33 @@ final class SchemaModel {
         return field(parent, name, FieldType.REGISTER, node -> read.apply(node.value()));
     }
 
+    /** Without a register, a plain number shows a counter. */
+    private static Value plain(Node.Branch parent, String name, Function<Value, Value> read) {
+        Field field = parent.field(name);
+        return field != null
+                        && field.variant(FieldType.REGISTER) == null
+                        && field.shown().type().isCounter()
+                ? read.apply(field.shown().value())
+                : register(parent, name, read);
+    }
+
+    /** Without a counter, a COUNTER shows a plain integer. */
+    private static Value counter(Node.Branch parent, String name) {
+        Field field = parent.field(name);
+        return field != null
+                        && field.variant(FieldType.COUNTER) == null
+                        && field.shown().type() == FieldType.REGISTER
+                ? register(parent, name, value -> value.equals(Value.NULL) ? value : integer(value))
+                : field(parent, name, FieldType.COUNTER, Node::value);
+    }
+
     private static Value map(Node.Branch parent, String name, Function<Node.Branch, Value> read) {
         return field(parent, name, FieldType.MAP, node -> read.apply((Node.Branch) node));
     }
 
     private static Value.Struct pair(Node.Branch map) {
         return Value.Struct.EMPTY
-                .with("a", register(map, "a", SchemaModel::integer))
+                .with("a", plain(map, "a", SchemaModel::integer))
                 .with("s", register(map, "s", SchemaModel::string));
     }
 
@@ -97,7 +117,7 @@ final class SchemaModel {
     private static Value numbers(Node.Branch map) {
         Value.Struct.Builder numbers = Value.Struct.builder();
         for (int i = 0; i < map.size(); i++) {
-            numbers.put(map.name(i), register(map, map.name(i), SchemaModel::number));
+            numbers.put(map.name(i), plain(map, map.name(i), SchemaModel::number));
         }
         return numbers.build();
     }

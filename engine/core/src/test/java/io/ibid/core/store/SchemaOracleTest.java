@@ -2,6 +2,7 @@ package io.ibid.core.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Schemas;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Target;
@@ -252,7 +253,13 @@ public final class SchemaOracleTest {
                             + ") ON ID CONFLICT DO UPDATE";
             };
             writer.options = StatementOptions.FLEXIBLE;
-            writer.run(transaction, text, Value.NULL);
+            transaction.savepoint();
+            try {
+                writer.run(transaction, text, Value.NULL);
+            } catch (IbidException refusal) {
+                assertThat(refusal).hasMessageContaining("COUNTER, which cannot");
+                transaction.rollbackToSavepoint();
+            }
         }
 
         private String document(String id) {

@@ -87,7 +87,7 @@ class SchemaReadTest {
 
     @Test
     void a_value_of_another_type_is_missing_with_one_warning_on_every_path() {
-        stored("INSERT INTO c DOCUMENTS ({'_id': 1, 'r': 'a', 'n': 'x', 't': 3, 'os': [{'a': 'y'}, 4], 'more': 1})");
+        stored("INSERT INTO c DOCUMENTS ({'_id': 1, 'r': 'a', 'n': 'x', 't': 3.5, 'os': [{'a': 'y'}, 4], 'more': 1})");
         String warning = "Document `_id = 1` of c: n is declared as INTEGER, but holds a string, so it is MISSING";
         assertThat(declared("SELECT * FROM c WHERE _id = 1"))
                 .containsExactly(
@@ -95,7 +95,7 @@ class SchemaReadTest {
                         warning,
                         "Document `_id = 1` of c: os[0].a is declared as INTEGER, but holds a string, so it is MISSING",
                         "Document `_id = 1` of c: os[1] is declared as an object, but holds an integer, so it is MISSING",
-                        "Document `_id = 1` of c: t holds 3 as REGISTER, but this statement uses COUNTER, so it is MISSING"
+                        "Document `_id = 1` of c: t holds 3.5 as REGISTER, but this statement uses COUNTER, so it is MISSING"
                                 + ". Declare one type for all writers, in their statements or their schema (at a server: ibid schema set)");
         assertThat(declared("SELECT n FROM c USE INDEX '' WHERE n IS MISSING ORDER BY n"))
                 .containsExactly("{}", warning);

@@ -75,13 +75,13 @@ class StatementTest {
     void a_key_can_hold_several_typed_values() {
         run("INSERT INTO c DOCUMENTS ({'_id':'x','cnt':10})");
         run("UPDATE c APPLY cnt INCREMENT BY 1");
-        assertThat(x()).isEqualTo("{\"cnt\":1}");
+        assertThat(x()).isEqualTo("{\"cnt\":11}");
         run("DELETE FROM c");
         run("INSERT INTO c DOCUMENTS ({'_id':'x'})");
         run("UPDATE c APPLY pn PN_INCREMENT BY 4");
         run("UPDATE c APPLY pn PN_INCREMENT BY 4");
         assertThat(x()).isEqualTo("{\"pn\":8}");
-        run("UPDATE c APPLY pn INCREMENT BY 1");
+        run("UPDATE COLLECTION c (pn COUNTER) APPLY pn INCREMENT BY 1");
         assertThat(x()).isEqualTo("{\"pn\":1}");
         assertThat(run("SELECT pn FROM COLLECTION c (pn PN_COUNTER)")).isEqualTo("{\"pn\":8}");
         run("INSERT INTO COLLECTION o2 (obj REGISTER) DOCUMENTS ({'_id':'x','obj':{'a':1,'b':2}})");

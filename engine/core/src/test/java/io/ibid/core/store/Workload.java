@@ -2,7 +2,9 @@ package io.ibid.core.store;
 
 import static io.ibid.core.store.TestStore.CARS;
 import static io.ibid.core.store.TestStore.id;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Target.Conflict;
 import io.ibid.core.query.data.Typing;
@@ -40,7 +42,18 @@ final class Workload {
         }
     }
 
+    /** Runs a statement, which has no effect if it assigns a fraction or a string to a counter. */
     void statement(Transaction tx, String id) {
+        tx.savepoint();
+        try {
+            write(tx, id);
+        } catch (IbidException refusal) {
+            assertThat(refusal).hasMessageContaining("COUNTER, which cannot hold");
+            tx.rollbackToSavepoint();
+        }
+    }
+
+    private void write(Transaction tx, String id) {
         String collection = random.nextInt(4) == 0 ? "dogs" : CARS;
         switch (random.nextInt(10)) {
             case 0, 1 -> tx.insert(collection, insertion(id), typing(), Conflict.UPDATE, false);
@@ -54,7 +67,6 @@ final class Workload {
                 }
             }
             default -> {
-                tx.savepoint();
                 tx.update(collection, id(id), modifications(), Typing.FLEXIBLE);
                 tx.delete(collection, id(document()));
                 tx.rollbackToSavepoint();

@@ -1,6 +1,5 @@
 package io.ibid.postgres.store;
 
-import io.ibid.core.list.StoredList;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.store.record.AttachmentToken;
@@ -53,7 +52,7 @@ final class FieldUpdates {
         if (column.isCounter() && want instanceof Value.Int(long total)) {
             count(Path.of(field), have, total);
         } else {
-            assign(Path.of(field), have, want, false);
+            assign(Path.of(field), have, want);
         }
     }
 
@@ -80,11 +79,10 @@ final class FieldUpdates {
         }
     }
 
-    /** @param isInList whether the field is inside a list's element, whose declaration would hide another type */
-    private void assign(Path path, Value have, Value want, boolean isInList) {
-        if (isInList
-                && want instanceof Value.Int(long total)
-                && specialType(path).endsWith(FieldType.COUNTER.name())) {
+    private void assign(Path path, Value have, Value want) {
+        boolean isCounter = (have instanceof Value.Int || have instanceof Value.Float)
+                && specialType(path).endsWith(FieldType.COUNTER.name());
+        if (isCounter && want instanceof Value.Int(long total)) {
             count(path, have, total);
             return;
         }
@@ -94,11 +92,7 @@ final class FieldUpdates {
                     .forEach(name -> remove(path.child(name), old.get(name)));
             for (String name : ColumnValues.names(fields)) {
                 if (ValueOrder.compare(old.get(name), fields.get(name)) != 0) {
-                    assign(
-                            path.child(name),
-                            old.get(name),
-                            fields.get(name),
-                            isInList || StoredList.isEntry(name, old.get(name)));
+                    assign(path.child(name), old.get(name), fields.get(name));
                 }
             }
             if (fields.isEmpty()) {
@@ -106,8 +100,9 @@ final class FieldUpdates {
             }
             return;
         }
-        if (have instanceof Value.Struct || want instanceof Value.Struct) {
-            remove(path, have); // an object would be merged with a map that the field has, even a hidden one
+        // An object would be merged with a map that the field has, even a hidden one, and a counter takes only counts.
+        if (have instanceof Value.Struct || want instanceof Value.Struct || isCounter) {
+            remove(path, have);
         }
         writes.add(new Modification.Set(path, want));
     }

@@ -24,6 +24,7 @@ public final class Typing {
     private final FieldType objects;
     private final @Nullable FieldShape shape;
     private final boolean mayRead;
+    private final boolean restartsCounters;
 
     /** Compiled by the first read. A race compiles it twice, which is harmless. */
     private @Nullable ShapePattern pattern;
@@ -39,7 +40,7 @@ public final class Typing {
      *     everything, which is so without a schema, lists and types of values
      */
     public Typing(SortedMap<Path, FieldType> declared, boolean strict, FieldType objects, @Nullable FieldShape shape) {
-        this(declared, strict, objects, shape, true);
+        this(declared, strict, objects, shape, true, false);
     }
 
     private Typing(
@@ -47,7 +48,9 @@ public final class Typing {
             boolean strict,
             FieldType objects,
             @Nullable FieldShape shape,
-            boolean mayRead) {
+            boolean mayRead,
+            boolean restartsCounters) {
+        this.restartsCounters = restartsCounters;
         this.mayRead = mayRead;
         this.declared = Collections.unmodifiableSortedMap(new TreeMap<>(declared));
         this.strict = strict;
@@ -81,7 +84,17 @@ public final class Typing {
 
     /** Returns this typing for a write to a document that its author may not read. */
     public Typing withoutReading() {
-        return new Typing(declared, strict, objects, shape, false);
+        return new Typing(declared, strict, objects, shape, false, restartsCounters);
+    }
+
+    /** Returns this typing for an INSERT of totals, which include the increments that other peers have. */
+    public Typing restartingCounters() {
+        return new Typing(declared, strict, objects, shape, mayRead, true);
+    }
+
+    /** Returns whether an inserted number restarts its counter, instead of being a start value. */
+    public boolean restartsCounters() {
+        return restartsCounters;
     }
 
     /** Returns whether a write may fail because of the stored values, which reveals something about them. */
@@ -139,13 +152,21 @@ public final class Typing {
         return field == null ? null : field.kind().storedAs();
     }
 
-    /** Returns whether {@link #shape} names each key of a path, so that none is the key of a MAP OF or an element's. */
+    /** Returns whether the declarations name each key of a path, so that none is the key of a MAP OF or an element's. */
     public boolean declaresByName(Path path) {
+        if (shape == null) {
+            return declared.containsKey(path);
+        }
         FieldShape field = shape;
         for (int i = 0; field != null && i < path.depth(); i++) {
             field = field.fields().get(path.key(i));
         }
         return field != null;
+    }
+
+    /** Returns whether the stored value decides the type of a field, because neither a declaration nor the mode does. */
+    public boolean followsStoredType(Path path) {
+        return !strict && typeAt(path) == null;
     }
 
     /** Returns this typing with further definitions, for fields that it does not declare. */
@@ -161,6 +182,11 @@ public final class Typing {
         return new Typing(declared, strict, objects, shape == null ? added : shape.overriddenBy(added));
     }
 
+    /** Returns this typing with a further definition, of a LIST. */
+    public Typing declaringList(Path path) {
+        return declaring(new TreeMap<>(Collections.singletonMap(path, ShapeKind.LIST)));
+    }
+
     public boolean isList(Path path) {
         FieldShape field = shapeAt(path);
         return field != null && field.kind() == ShapeKind.LIST;
@@ -172,6 +198,7 @@ public final class Typing {
                 || (other instanceof Typing that
                         && strict == that.strict
                         && mayRead == that.mayRead
+                        && restartsCounters == that.restartsCounters
                         && objects == that.objects
                         && declared.equals(that.declared)
                         && Objects.equals(shape, that.shape));

@@ -2,6 +2,8 @@ package io.ibid.core.query.execution;
 
 import static io.ibid.core.query.save.CopyValues.isAbsent;
 
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.StructRow;
@@ -14,6 +16,7 @@ import io.ibid.core.query.preparation.ValueOrigins;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -24,16 +27,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Under a schema, a SET that calculates with a counter's own value increments the counter by the difference. So does
- * one that reads the counter and leaves it as it is. Any other SET restarts it. Confined to one UPDATE.
+ * A SET that calculates with a counter's own value increments the counter by the difference. So does one that reads the
+ * counter and leaves it as it is. Any other SET restarts it. An undeclared field has its stored type. Confined to one
+ * UPDATE.
  */
 record CounterAssignments(Typing typing, Value.Struct arguments, Scope scope) {
 
-    /** Evaluates the operand of a SET. A calculation sees an absent counter as 0, unless the schema hides a value there. */
+    /** Evaluates the operand of a SET. A calculation sees an absent counter as 0, unless its declaration hides a value there. */
     Value evaluate(Path path, Compiled operand, Supplier<@Nullable Row> document) {
         Value value = operand.evaluate(scope);
         boolean mayLackCounter = isAbsent(value)
-                && typing.hasSchema()
                 && typing.typeAt(path) == FieldType.COUNTER
                 && calculatesWith(operand.expression(), path);
         Row stored = mayLackCounter ? document.get() : null;
@@ -52,16 +55,50 @@ record CounterAssignments(Typing typing, Value.Struct arguments, Scope scope) {
         }
     }
 
+    /**
+     * Returns an increment in the type of the stored number, which it would otherwise hide. Fails if a COUNTER cannot take
+     * the amount.
+     */
+    Modification inStoredType(Modification modification, Supplier<@Nullable Row> document) {
+        Path path = modification.path();
+        boolean isIncrement =
+                modification instanceof Modification.Increment || modification instanceof Modification.PnIncrement;
+        Row stored = isIncrement && typing.followsStoredType(path) ? document.get() : null;
+        if (stored == null) {
+            return modification;
+        }
+        FieldType type = stored.typeAt(path);
+        if (modification instanceof Modification.PnIncrement increment && type == FieldType.COUNTER) {
+            if (type.asCount(increment.amount()) instanceof Value.Int(long amount)) {
+                return new Modification.Increment(path, amount);
+            }
+            throw new IbidException(
+                    ErrorCode.QUERY_EVALUATION,
+                    path + " is a COUNTER, which cannot add " + Json.write(increment.amount())
+                            + ". Count in whole units, such as cents");
+        }
+        if (modification instanceof Modification.Increment increment
+                && (type == FieldType.PN_COUNTER || isFraction(stored.field(path)))) {
+            return new Modification.PnIncrement(path, Value.of(increment.amount()));
+        }
+        return modification;
+    }
+
+    private static boolean isFraction(Value value) {
+        return value instanceof Value.Float && FieldType.COUNTER.asCount(value) == null;
+    }
+
     /** Returns the modifications that an evaluated SET means. An object is split, because it may hold counters. */
-    List<Modification> of(Modification.Set set, Program.Change change, Row row) {
+    List<Modification> of(Modification.Set set, Program.Change change, Row row, Supplier<@Nullable Row> document) {
         Expression operand = Objects.requireNonNull(change.operand()).expression();
         Path path = set.path();
-        FieldType type = typing.hasSchema() ? typing.typeAt(path) : null;
-        if ((type != FieldType.COUNTER && type != FieldType.MAP) || !reads(operand, path)) {
+        if (!(Arithmetic.isNumber(set.value()) || set.value() instanceof Value.Struct) || !reads(operand, path)) {
             return List.of(set);
         }
+        Row stored = typing.followsStoredType(path) ? document.get() : null;
+        FieldType type = stored == null ? typing.typeAt(path) : stored.typeAt(path);
         if (type == FieldType.COUNTER && Arithmetic.wholeAsInteger(set.value()) instanceof Value.Int(long assigned)) {
-            long amount = assigned - (row.field(path) instanceof Value.Int(long count) ? count : 0);
+            long amount = assigned - (type.asCount(row.field(path)) instanceof Value.Int(long count) ? count : 0);
             return List.of(
                     amount == 0 || calculatesWith(originOf(path, change, operand), path)
                             ? new Modification.Increment(path, amount)
@@ -70,7 +107,8 @@ record CounterAssignments(Typing typing, Value.Struct arguments, Scope scope) {
         List<Modification> members = new ArrayList<>();
         if (type == FieldType.MAP && !typing.isList(path) && set.value() instanceof Value.Struct fields) {
             for (int i = 0; i < fields.size(); i++) {
-                members.addAll(of(new Modification.Set(path.child(fields.name(i)), fields.value(i)), change, row));
+                members.addAll(
+                        of(new Modification.Set(path.child(fields.name(i)), fields.value(i)), change, row, document));
             }
         }
         return members.stream().anyMatch(member -> member instanceof Modification.Increment) ? members : List.of(set);

@@ -19,6 +19,7 @@ import io.ibid.core.query.schema.Misfit;
 import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.query.schema.UnseenValues;
 import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +50,33 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
     }
 
     /**
-     * Evaluates the operand for a declared list. If the list is absent, the functions see an empty one. Returns null if
+     * Returns whether an operand computes a stored list that the statement does not declare. An empty map counts as a list
+     * if an array function reads it.
+     */
+    boolean computesUndeclaredList(Path path, Expression operand, Supplier<@Nullable Row> document) {
+        Row stored = isComputed(operand) && update.typing().followsStoredType(path) ? document.get() : null;
+        if (stored == null
+                || stored.typeAt(path) != FieldType.MAP
+                || !(stored.field(path) instanceof Value.Struct map)) {
+            return false;
+        }
+        StoredList list = StoredList.of(map);
+        return !list.elements().isEmpty()
+                || (list.remains().size() == map.size() && Trees.any(operand, node -> isArrayFunctionOf(path, node)));
+    }
+
+    private static boolean isArrayFunctionOf(Path path, Expression expression) {
+        return expression instanceof Expression.Call call
+                && call.name().startsWith("array_")
+                && !call.arguments().isEmpty()
+                && Trees.any(
+                        call.arguments().getFirst(),
+                        node -> node instanceof Expression.Field field
+                                && field.path().equals(path));
+    }
+
+    /**
+     * Evaluates the operand for a list. If the list is absent, the functions see an empty one. Returns null if
      * they leave that empty, so that a NULL or a hidden array stays.
      */
     @Nullable

@@ -130,6 +130,12 @@ final class UpdateRun {
                 modification = modification(change, path, operand == null ? Value.MISSING : operand.evaluate(scope));
             } else if (update.typing().isList(path) && ListAssignments.isComputed(operand.expression())) {
                 modification = computedList(path, operand, row);
+            } else if (lists.computesUndeclaredList(path, operand.expression(), () -> whole(row))) {
+                modification = computedList(
+                        path,
+                        operand,
+                        Objects.requireNonNull(whole(row))
+                                .withTyping(update.typing().declaringList(path)));
             } else {
                 Value value = counters.evaluate(path, operand, () -> find(document.id));
                 if (lists.wouldRemoveList(document.id, path, operand.expression(), value)) {
@@ -142,12 +148,25 @@ final class UpdateRun {
                 modification = modification(change, path, value);
             }
             if (modification instanceof Modification.Set set) {
-                counters.of(set, change, row).forEach(meant -> document.add(meant, change.at()));
+                counters.of(set, change, row, () -> whole(row)).forEach(meant -> document.add(meant, change.at()));
             } else if (modification != null) {
-                document.add(modification, change.at());
+                document.add(inStoredType(modification, row, change.at()), change.at());
             }
         }
         return document;
+    }
+
+    private Modification inStoredType(Modification modification, Row row, int at) {
+        try {
+            return counters.inStoredType(modification, () -> whole(row));
+        } catch (IbidException failure) {
+            throw execution.placed(failure, at);
+        }
+    }
+
+    /** Returns the stored document of a row, which may have come from an index. */
+    private @Nullable Row whole(Row row) {
+        return row.collection() == null ? find(row.documentId()) : row;
     }
 
     private DocumentUpdate save(Program.Copies copies, DocumentId id) {

@@ -28,9 +28,10 @@ public record Directives(
         int joinsMax,
         boolean profile,
         boolean undeclared,
+        boolean restartCounters,
         @Nullable List<String> indexes) {
 
-    public static final Directives NONE = new Directives(true, false, 0, 5, 256, 64, 10, false, false, null);
+    public static final Directives NONE = new Directives(true, false, 0, 5, 256, 64, 10, false, false, false, null);
 
     public Directives withIndexes(List<String> names) {
         return new Directives(
@@ -43,6 +44,7 @@ public record Directives(
                 joinsMax,
                 profile,
                 undeclared,
+                restartCounters,
                 names.stream().filter(name -> !name.isEmpty()).toList());
     }
 

@@ -31,6 +31,7 @@ public final class DirectiveReader {
             "#max_serial_ranges",
             "#prefer_order",
             "#profile",
+            "#restart_counters",
             "#undeclared");
 
     private final String text;
@@ -151,12 +152,14 @@ public final class DirectiveReader {
         int joins = d.joinsMax();
         boolean profile = d.profile();
         boolean undeclared = d.undeclared();
+        boolean restartCounters = d.restartCounters();
         List<String> indexes = d.indexes();
         switch (name) {
             case "#disable_index_scan" -> scans = !bool(name, value);
             case "#prefer_order" -> order = bool(name, value);
             case "#profile" -> profile = bool(name, value);
             case "#undeclared" -> undeclared = bool(name, value);
+            case "#restart_counters" -> restartCounters = bool(name, value);
             case "#intersects" -> intersects = number(name, value);
             case "#max_scans" -> scansMax = number(name, value);
             case "#max_inlist" -> inListMax = number(name, value);
@@ -166,7 +169,17 @@ public final class DirectiveReader {
             default -> warnings.add(NearestName.unknown("directive", name, NAMES));
         }
         return new Directives(
-                scans, order, intersects, scansMax, inListMax, ranges, joins, profile, undeclared, indexes);
+                scans,
+                order,
+                intersects,
+                scansMax,
+                inListMax,
+                ranges,
+                joins,
+                profile,
+                undeclared,
+                restartCounters,
+                indexes);
     }
 
     private boolean bool(String name, Value value) {

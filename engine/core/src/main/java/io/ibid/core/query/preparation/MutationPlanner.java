@@ -80,7 +80,7 @@ final class MutationPlanner {
                         || !target.collection().equals(SUBSCRIPTIONS))) {
             throw readOnly(target);
         }
-        preparation.directives(insert.directive(), null);
+        boolean restarts = preparation.directives(insert.directive(), null).restartCounters();
         Binder binder = preparation.binder(List.of());
         List<Compiled> documents = new ArrayList<>();
         for (Expression document : insert.documents()) {
@@ -90,7 +90,7 @@ final class MutationPlanner {
         Program.Select select = insert.select() == null ? null : SelectPlanner.plan(preparation, insert.select());
         return new Program.Insert(
                 target,
-                writeTyping(target),
+                restarts ? writeTyping(target).restartingCounters() : writeTyping(target),
                 check(target),
                 documents,
                 select,
@@ -190,7 +190,7 @@ final class MutationPlanner {
                     case Assignment.Set set -> {
                         warnAboutEmptyObject(set, path, writeTyping(target));
                         Expression value = binder.bind(set.value(), "SET");
-                        ValueOrigins origins = target.typing().hasSchema() ? ValueOrigins.of(value, preparation) : null;
+                        ValueOrigins origins = ValueOrigins.of(value, preparation);
                         yield new Program.Change(at, ChangeKind.SET, path, preparation.compiled(value), origins);
                     }
                     case Assignment.Increment increment ->

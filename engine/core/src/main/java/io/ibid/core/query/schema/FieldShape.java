@@ -2,6 +2,7 @@ package io.ibid.core.query.schema;
 
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
+import io.ibid.core.value.Value;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -91,6 +92,16 @@ public record FieldShape(
     /** Returns whether the field shows a value of a CRDT type. */
     public boolean reads(FieldType type) {
         return type == kind.storedAs() || (readsMaps && type == FieldType.MAP);
+    }
+
+    /**
+     * Returns whether the field shows a value of another CRDT type while it has none of its own. A counter shows a plain
+     * number, from which it will start, and a plain number shows the counter that an increment has made of it.
+     */
+    public boolean readsInstead(FieldType type, Value value) {
+        boolean isOtherNumber =
+                kind.storedAs().isCounter() ? type == FieldType.REGISTER : kind.isPlainNumber() && type.isCounter();
+        return isOtherNumber && kind.accepts(value);
     }
 
     /** Returns whether the value is an object whose keys {@link #child} describes. */

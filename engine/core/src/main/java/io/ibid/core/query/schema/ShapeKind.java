@@ -45,6 +45,10 @@ public enum ShapeKind {
         return storedAs;
     }
 
+    public boolean isPlainNumber() {
+        return this == INTEGER || this == NUMBER;
+    }
+
     /** Returns whether a float counts as an {@link #INTEGER}. */
     public static boolean isWhole(double number) {
         return number == Math.rint(number) && Math.abs(number) < 0x1p63;

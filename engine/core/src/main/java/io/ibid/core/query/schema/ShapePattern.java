@@ -74,8 +74,8 @@ public final class ShapePattern {
     private static List<Tag> tags(FieldShape shape) {
         List<Tag> ofKind = switch (shape.kind()) {
             case STRING -> List.of(Tag.TEXT);
-            case INTEGER -> List.of(Tag.INT);
-            case NUMBER -> List.of(Tag.INT, Tag.FLOAT);
+            case INTEGER, COUNTER -> List.of(Tag.INT, Tag.COUNTER);
+            case NUMBER -> List.of(Tag.INT, Tag.FLOAT, Tag.COUNTER, Tag.PN_COUNTER);
             case BOOLEAN -> List.of(Tag.FALSE, Tag.TRUE);
             case BINARY -> List.of(Tag.BINARY);
             case ARRAY -> List.of(Tag.ARRAY);
@@ -83,8 +83,7 @@ public final class ShapePattern {
             case REGISTER -> VALUES;
             case MAP -> List.of(Tag.MAP);
             case LIST -> List.of(); // never seen as it is stored
-            case COUNTER -> List.of(Tag.COUNTER);
-            case PN_COUNTER -> List.of(Tag.PN_COUNTER);
+            case PN_COUNTER -> List.of(Tag.INT, Tag.FLOAT, Tag.PN_COUNTER);
             case ATTACHMENT -> List.of(Tag.ATTACHMENT);
         };
         List<Tag> tags = new ArrayList<>(ofKind);

@@ -223,10 +223,10 @@ public final class Transaction implements Target {
         Edit edit = edit(pending, target);
         // An updating upsert may hold a copied total, which is no start value.
         boolean isUpsert = policy == Conflict.UPDATE || policy == Conflict.UPDATE_LOCAL_DIFF;
-        if (typing.hasSchema() && !isUpsert) {
-            edit.create(hideHusks(), typing::declaresByName);
-        } else {
+        if (isUpsert) {
             edit.insert(hideHusks());
+        } else {
+            create(edit, typing, policy == Conflict.NOTHING && !(given instanceof Value.Missing));
         }
         if (target.hasOnlyExist() && fields.arePlain(document)) {
             written(pending, target.vv(), writer.inserted(target, document, typing), "Insert");
@@ -236,21 +236,18 @@ public final class Transaction implements Target {
         written(pending, target, "Insert");
         if (isUpsert && !(given instanceof Value.Missing)) {
             warning.addTo(warnings, Objects.requireNonNull(pending.record(image)));
-        } else if (policy == Conflict.NOTHING && !(given instanceof Value.Missing)) {
-            warnOfUnsharedStart(pending, edit);
         }
         return id;
     }
 
-    /** DO NOTHING expects that other peers insert the same id, so a restart would discard their counts. */
-    private void warnOfUnsharedStart(Pending pending, Edit edit) {
-        Path counter = edit.unsharedStart();
-        if (counter != null) {
-            warnings.add(Warning.about(
-                    Objects.requireNonNull(pending.record(image)).row(),
-                    "the insert restarted a COUNTER in the field " + counter.key(0)
-                            + ", which may discard the counts of others who insert this id."
-                            + " Insert 0 there, and then increment"));
+    /** @param expectsOthers whether other peers may insert the same id, whose counts a restart would discard */
+    private void create(Edit edit, Typing typing, boolean expectsOthers) {
+        if (typing.restartsCounters()) {
+            edit.insert(hideHusks());
+        } else if (expectsOthers) {
+            edit.createWithOthers(hideHusks());
+        } else {
+            edit.create(hideHusks(), typing::declaresByName);
         }
     }
 
@@ -262,11 +259,7 @@ public final class Transaction implements Target {
     private void revive(Pending pending, Record husk, Value.Struct document, Typing typing, Conflict policy) {
         Document target = pending.document(image);
         Edit edit = edit(pending, target);
-        if (typing.hasSchema()) {
-            edit.create(hideHusks(), typing::declaresByName);
-        } else {
-            edit.insert(hideHusks());
-        }
+        create(edit, typing, policy == Conflict.NOTHING);
         TypedFields fields = new TypedFields(typing, husk, null);
         if (policy == Conflict.NOTHING) {
             fields.insertAbsent(edit, document);
@@ -274,9 +267,6 @@ public final class Transaction implements Target {
             fields.insert(edit, document);
         }
         written(pending, target, "Insert");
-        if (policy == Conflict.NOTHING) {
-            warnOfUnsharedStart(pending, edit);
-        }
     }
 
     /** Writes a document over a visible one, and returns whether that has written anything. */
@@ -295,7 +285,7 @@ public final class Transaction implements Target {
         Edit edit = edit(pending, target);
         edit.insert(hideHusks());
         if (seen == null) {
-            fields.insert(edit, document);
+            fields.upsert(edit, document);
         } else {
             fields.insertDifferences(edit, document, seen);
         }

@@ -54,7 +54,9 @@ public record HiddenVariants(Record before, Typing typing, Dot event, List<Path>
             // Within one event the rank of the type decides, so the written value may be the hidden one.
             boolean isNewlyHidden = (latest != null && latest.fieldType() == hidden.type())
                     || hidden.dot().equals(event);
-            if ((isNewlyHidden || !isNamed) && !isBlank(hidden.value(), used)) {
+            boolean hasSameCount = field.shown().type().isCounter()
+                    && ValueOrder.compare(hidden.value(), field.shown().value()) == 0;
+            if ((isNewlyHidden || !isNamed) && !isBlank(hidden.value(), used) && !hasSameCount) {
                 Misfit misfit = Misfit.ofCrdtType(path.toString(), hidden.value(), hidden.type(), used);
                 warnings.accept(Warning.about(before.row(), misfit.warning()));
             }

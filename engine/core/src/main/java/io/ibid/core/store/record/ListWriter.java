@@ -219,7 +219,10 @@ final class ListWriter {
                 : shape.kind().storedAs();
         boolean isRemoved = given instanceof Value.Missing;
         // A value of another type must go too, or it would return when the new one is removed.
-        if (stored != null && !(seen instanceof Value.Missing) && (isRemoved || stored.fieldType() != type)) {
+        // A plain number stays, because the counter starts from it.
+        if (stored != null
+                && !(seen instanceof Value.Missing)
+                && (isRemoved || (stored.fieldType() != type && type.asCount(seen) == null))) {
             boolean seesAllTypes = shape == null ? !typing.strict() : shape.readsMaps();
             unset(path, seesAllTypes ? null : stored.fieldType());
             if (stored.fieldType() == FieldType.MAP
@@ -275,7 +278,8 @@ final class ListWriter {
             Path parent, @Nullable FieldShape shape, String name, Value given, Value seen, @Nullable View map) {
         FieldShape declared = shape == null ? null : shape.child(name);
         View stored = map == null ? null : map.field(name);
-        if (declared == null && intent.isSave() && stored != null) {
+        boolean isDeclared = declared != null;
+        if (declared == null && stored != null) {
             declared = storedShape(stored, seen, given);
         }
         boolean isCounter = declared != null && declared.kind() == ShapeKind.COUNTER;
@@ -285,13 +289,16 @@ final class ListWriter {
                 && ValueOrder.compare(given, seen) != 0
                 && out instanceof Edit edit) {
             // No path leads into a list, so this is how concurrent additions to an element's counter all count.
-            long count = stored != null && stored.fieldType() == FieldType.COUNTER
-                    ? TypedFields.integer(stored.toValue())
+            long count = stored != null
+                            && FieldType.COUNTER.asCount(stored.toValue()) instanceof Value.Int(long number)
+                            && stored.fieldType() != FieldType.PN_COUNTER
+                    ? number
                     : 0;
             if (seen instanceof Value.Null) {
                 unset(parent.child(name), FieldType.REGISTER);
             }
-            TypedFields.increment(edit, parent.child(name), TypedFields.integer(given) - count, typing);
+            Value amount = Value.of(TypedFields.integer(given) - count);
+            new CounterWriter(edit, typing).increment(parent.child(name), FieldType.COUNTER, amount, isDeclared);
             differs = true;
         } else {
             value(parent.child(name), declared, given, seen, stored);
@@ -300,6 +307,9 @@ final class ListWriter {
 
     /** Returns a declaration that keeps the stored type, unless the given value is of another kind than the seen one. */
     private static @Nullable FieldShape storedShape(View stored, Value seen, Value given) {
+        if (given instanceof Value.Array && stored.fieldType() == FieldType.MAP && StoredList.resembles(seen)) {
+            return FieldShape.of(ShapeKind.LIST);
+        }
         boolean isSameKind = (Arithmetic.isNumber(seen) && Arithmetic.isNumber(given))
                 || (seen instanceof Value.Struct
                         && given instanceof Value.Struct

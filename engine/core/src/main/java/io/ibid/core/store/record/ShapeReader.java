@@ -24,7 +24,7 @@ public record ShapeReader(ShapeFilter filter, boolean strict) {
         if (shape == null) {
             return strict && type != FieldType.REGISTER ? Value.MISSING : stored.toValue();
         }
-        if (!shape.reads(type) && stored.tag() != Tag.NULL) {
+        if (!shape.reads(type) && stored.tag() != Tag.NULL && !shape.readsInstead(type, stored.toValue())) {
             return filter.rejectCrdtType(shape, stored.toValue(), type);
         }
         if (type != FieldType.MAP || shape.readsMaps()) {

@@ -7,6 +7,7 @@ import io.ibid.core.crdt.Node;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.list.ListIntent;
+import io.ibid.core.list.StoredList;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.data.UnreadValues;
@@ -30,11 +31,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param stored the visible document before the statement, against whose lists an array is compared; null for none
  * @param closed the entries of a list that the edited document lacks, if any
- * @param discards receives a phrase for each write that removes elements of a list, or restarts a counter of the schema
+ * @param discards receives a phrase for each write that removes elements of a list, or restarts a counter that the statement does not name
  */
 public record TypedFields(
         Typing typing, @Nullable Record stored, @Nullable ClosedEntries closed, Consumer<String> discards) {
     static final String REMOVED_ELEMENTS = "removed elements of the LIST ";
+    private static final String RESTARTED_COUNTER = "restarted the COUNTER ";
 
     public TypedFields(Typing typing, @Nullable Record stored, @Nullable ClosedEntries closed) {
         this(typing, stored, closed, phrase -> {});
@@ -51,6 +53,34 @@ public record TypedFields(
                 assign(out, Path.of(document.name(i)), document.value(i));
             }
         }
+    }
+
+    /** Writes an upsert over the stored document. It leaves an undeclared counter alone if it has the number shown. */
+    public void upsert(Edit out, Value.Struct document) {
+        insert(out, stored == null ? document : withoutShownCounts(document, stored.view(), Path.ROOT));
+    }
+
+    private Value.Struct withoutShownCounts(Value.Struct fields, View map, Path parent) {
+        Value.Struct changed = fields;
+        for (int i = 0; i < fields.size(); i++) {
+            String name = fields.name(i);
+            View shown = fields.value(i) instanceof Value.Text ? null : map.field(name);
+            FieldType type = shown == null ? FieldType.REGISTER : shown.fieldType();
+            if (shown == null || type == FieldType.REGISTER) {
+                continue;
+            }
+            Path path = parent.child(name);
+            if (type.isCounter()
+                    && typing.followsStoredType(path)
+                    && ValueOrder.compare(shown.toValue(), fields.value(i)) == 0) {
+                changed = changed.with(name, Value.MISSING);
+            } else if (type == FieldType.MAP
+                    && fields.value(i) instanceof Value.Struct inner
+                    && type(path, inner) == FieldType.MAP) {
+                changed = changed.with(name, withoutShownCounts(inner, shown, path));
+            }
+        }
+        return changed;
     }
 
     /** Writes those fields of a document, and of its maps, that the stored one lacks. */
@@ -137,8 +167,8 @@ public record TypedFields(
             }
             return differs;
         }
-        if (typing.isList(path)) {
-            return new ListWriter(this, ListIntent.NONE, out).assign(path, value, stored);
+        if (typing.isList(path) || isUndeclaredList(path, value, ListIntent.NONE)) {
+            return listWriter(out, path, ListIntent.NONE).assign(path, value, stored);
         }
         FieldType type = type(path, value);
         if (type == FieldType.MAP && value instanceof Value.Struct fields && !fields.isEmpty()) {
@@ -150,7 +180,7 @@ public record TypedFields(
             return differs;
         }
         if (seen != null
-                && (seen.type() == type || readsMaps(path))
+                && (seen.type() == type || seen.type().isCounter() || type.isCounter() || readsMaps(path))
                 && (type == FieldType.MAP || ValueOrder.canonicallyEqual(seen.value(), storable(value)))) {
             return false;
         }
@@ -175,18 +205,74 @@ public record TypedFields(
             out.set(path, value);
             return;
         }
+        if (out instanceof Edit edit && assignUndeclaredCounter(edit, path, value)) {
+            return;
+        }
         FieldType type = type(path, value);
         if (type == FieldType.COUNTER && typing.hasSchema()) {
-            discards.accept("restarted the COUNTER " + path);
+            discards.accept(RESTARTED_COUNTER + path);
         }
         if (out instanceof Edit edit && readsMaps(path) && showsMap(path)) {
             edit.unset(path, FieldType.MAP);
         }
-        if (type == FieldType.MAP && typing.isList(path)) {
-            new ListWriter(this, ListIntent.NONE, out).assign(path, value, stored);
-        } else {
-            assign(out, path, type, value);
+        if (typing.isList(path) || isUndeclaredList(path, value, ListIntent.NONE)) {
+            listWriter(out, path, ListIntent.NONE).assign(path, value, stored);
+            return;
         }
+        assign(out, path, type, value);
+        if (type == FieldType.REGISTER && stored != null && out instanceof Edit edit) {
+            new CounterWriter(edit, typing).follow(path, value);
+        }
+    }
+
+    /** Gives a number to the stored counter of an undeclared field. Returns false if the value is not for a counter. */
+    private boolean assignUndeclaredCounter(Edit out, Path path, Value value) {
+        if (stored == null || !typing.followsStoredType(path)) {
+            return false;
+        }
+        CounterWriter counters = new CounterWriter(out, typing);
+        Node counter = counters.storedAt(path);
+        if (counter == null) {
+            return false;
+        }
+        View shown = stored.view().at(path);
+        if (typing.mayRead() && shown != null && shown.fieldType() == counter.type()) {
+            CounterWriter.requireFitting(path, counter.type(), value);
+        }
+        if (counter.type().asCount(value) == null) {
+            return false;
+        }
+        if (counter.type() == FieldType.COUNTER) {
+            discards.accept(RESTARTED_COUNTER + path);
+        }
+        counters.set(path, counter.type(), value);
+        return true;
+    }
+
+    /**
+     * Whether an array is assigned to a stored list that the statement does not declare. In strict mode that fails, because
+     * the statement cannot see the list.
+     */
+    private boolean isUndeclaredList(Path path, Value value, ListIntent intent) {
+        if (!(value instanceof Value.Array) || stored == null || typing.typeAt(path) != null || !typing.mayRead()) {
+            return false;
+        }
+        View shown = stored.view().at(path);
+        // An empty list looks like an empty map, so only a statement that has read it as a list can tell.
+        boolean isList = shown != null
+                && shown.fieldType() == FieldType.MAP
+                && (intent.hasReadList() || !StoredList.of(shown).elements().isEmpty());
+        if (isList && typing.strict()) {
+            throw new IbidException(
+                    ErrorCode.QUERY_EVALUATION,
+                    path + " holds a list, which an array would hide in strict mode. Declare the field as LIST");
+        }
+        return isList;
+    }
+
+    private ListWriter listWriter(@Nullable FieldWriter out, Path path, ListIntent intent) {
+        Typing declaring = typing.isList(path) ? typing : typing.declaringList(path);
+        return new ListWriter(new TypedFields(declaring, stored, closed, discards), intent, out);
     }
 
     void assign(FieldWriter out, Path path, FieldType type, Value value) {
@@ -198,14 +284,18 @@ public record TypedFields(
                 }
                 out.attachment(path, token);
             }
-            case COUNTER -> out.counter(path, integer(value));
-            case PN_COUNTER -> {
-                boolean isNumber = value instanceof Value.Int
-                        || (value instanceof Value.Float number && Double.isFinite(number.value()));
-                if (!isNumber) {
-                    throw expected(value, "a number value");
+            case COUNTER, PN_COUNTER -> {
+                Value count = type.asCount(value);
+                if (count == null) {
+                    throw expected(value, type == FieldType.COUNTER ? "an integer value" : "a number value");
                 }
-                out.pnSet(path, value);
+                if (out instanceof Edit edit) {
+                    new CounterWriter(edit, typing).set(path, type, count);
+                } else if (type == FieldType.COUNTER) {
+                    out.counter(path, integer(count));
+                } else {
+                    out.pnSet(path, count);
+                }
             }
             case MAP -> map(out, path, value);
         }
@@ -256,13 +346,8 @@ public record TypedFields(
     }
 
     static long integer(Value value) {
-        if (value instanceof Value.Int number) {
-            return number.value();
-        }
-        if (value instanceof Value.Float number
-                && number.value() == Math.rint(number.value())
-                && Math.abs(number.value()) < 0x1p63) {
-            return (long) number.value();
+        if (FieldType.COUNTER.asCount(value) instanceof Value.Int(long number)) {
+            return number;
         }
         throw expected(value, "an integer value");
     }
@@ -339,33 +424,28 @@ public record TypedFields(
         UnreadValues unread = modification instanceof Modification.Set set ? set.unread() : UnreadValues.NONE;
         out.keep(unread.shown(), unread.siblings());
         FieldType declared = declared(path);
+        CounterWriter counters = new CounterWriter(out, typing);
         switch (modification) {
             case Modification.Set set
-            when set.value() instanceof Value.Array && typing.isList(path) ->
-                new ListWriter(this, set.intent(), out).assign(path, set.value(), seen);
+            when (set.value() instanceof Value.Array && typing.isList(path))
+                    || isUndeclaredList(path, set.value(), set.intent()) ->
+                listWriter(out, path, set.intent()).assign(path, set.value(), seen);
             case Modification.Set set -> assign(out, path, set.value());
             case Modification.Unset unset -> unset(out, path, declared);
             case Modification.Increment increment -> {
                 require(FieldType.COUNTER, applied(declared, FieldType.COUNTER), path);
-                increment(out, path, increment.amount(), typing);
+                counters.increment(path, FieldType.COUNTER, Value.of(increment.amount()), declared != null);
             }
             case Modification.Restart restart -> {
                 require(FieldType.COUNTER, applied(declared, FieldType.COUNTER), path);
-                out.restart(path, restart.value());
+                counters.set(path, FieldType.COUNTER, Value.of(restart.value()));
             }
             case Modification.PnIncrement increment -> {
                 require(FieldType.PN_COUNTER, applied(declared, FieldType.PN_COUNTER), path);
-                out.pnIncrement(path, increment.amount());
+                counters.increment(path, FieldType.PN_COUNTER, increment.amount(), declared != null);
             }
             case Modification.Default standard -> standard(out, path, declared, seen);
         }
-    }
-
-    static void increment(Edit out, Path path, long amount, Typing typing) {
-        if (typing.hasSchema()) {
-            out.revealStart(path);
-        }
-        out.increment(path, amount);
     }
 
     private void unset(Edit out, Path path, @Nullable FieldType declared) {
@@ -373,6 +453,7 @@ public record TypedFields(
         if (isNullForOtherType(path, Value.NULL)) {
             isRemoved |= out.unset(path, FieldType.REGISTER);
         }
+        isRemoved |= new CounterWriter(out, typing).unsetStandIn(path);
         if (readsMaps(path)) {
             isRemoved |= out.unset(path, FieldType.MAP);
         }

@@ -64,7 +64,10 @@ final class TypedRow extends DocumentRow {
                     for (int i = 0; latest != null && i < path.depth(); i++) {
                         latest = latest.tag() == Tag.MAP ? latest.field(path.key(i)) : null;
                     }
-                    if (latest != null && latest.fieldType() != type && latest.tag() != Tag.NULL) {
+                    if (latest != null
+                            && latest.fieldType() != type
+                            && latest.tag() != Tag.NULL
+                            && !startsAbsentCounter(latest, path, type)) {
                         listener.hidden(
                                 this,
                                 Misfit.ofCrdtType(
@@ -74,6 +77,11 @@ final class TypedRow extends DocumentRow {
                 });
             }
         });
+    }
+
+    private boolean startsAbsentCounter(View latest, Path path, FieldType declared) {
+        View seen = view.at(path);
+        return isStart(latest, declared) && seen != null && seen.fieldType() == FieldType.REGISTER;
     }
 
     private Value map(View map, Path path) {
@@ -100,6 +108,15 @@ final class TypedRow extends DocumentRow {
             return type == FieldType.REGISTER;
         }
         FieldType declared = typing.declared().get(path);
-        return declared == null ? !typing.strict() || type == FieldType.REGISTER : type == declared;
+        return declared == null
+                ? !typing.strict() || type == FieldType.REGISTER
+                : type == declared || isStart(variant, declared);
+    }
+
+    /** Whether a value is a plain number from which the declared counter can start. */
+    private static boolean isStart(View value, FieldType declared) {
+        return declared.isCounter()
+                && value.fieldType() == FieldType.REGISTER
+                && declared.asCount(value.toValue()) != null;
     }
 }

@@ -64,7 +64,8 @@ final class VariantChoice {
         }
         FieldType declared = typing.typeAt(path);
         if (declared != null) {
-            return field.variant(declared);
+            Node own = field.variant(declared);
+            return own == null && declared.isCounter() ? latestOf(field, FieldShape.of(ShapeKind.of(declared))) : own;
         }
         return typing.strict() ? field.variant(FieldType.REGISTER) : field.shown();
     }
@@ -78,7 +79,7 @@ final class VariantChoice {
                 return node;
             }
         }
-        return null;
+        return shape.readsInstead(field.shown().type(), field.shown().value()) ? field.shown() : null;
     }
 
     private void branch(Node.Branch branch, Path path) {
@@ -114,8 +115,10 @@ final class VariantChoice {
             Node latest = field.shown();
             if (child != null
                     && requested != null
+                    && requested.type() != latest.type()
                     && !child.reads(latest.type())
-                    && !(latest.value() instanceof Value.Null)) {
+                    && !(latest.value() instanceof Value.Null)
+                    && !(latest.type().isCounter() && latest.value().equals(requested.value()))) {
                 laterValues.accept(
                         path, Misfit.ofCrdtType(path.toString(), latest.value(), latest.type(), child.kind()));
             }

@@ -264,6 +264,13 @@ class RecordTest {
                         : typing.strict()
                                 ? branch.field(i).variant(FieldType.REGISTER)
                                 : branch.field(i).shown();
+                Node latest = branch.field(i).shown();
+                if (node == null
+                        && declared != null
+                        && latest.type() == FieldType.REGISTER
+                        && declared.asCount(latest.value()) != null) {
+                    node = latest;
+                }
                 if (node instanceof Node.Branch map) {
                     fields.put(branch.name(i), branch(map, at, typing));
                 } else if (node != null) {
