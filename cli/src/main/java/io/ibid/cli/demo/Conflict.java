@@ -55,10 +55,9 @@ record Conflict(
                         List.of(
                                 new Edit("anna", "DELETE FROM features WHERE _id = :id"),
                                 new Edit("carla", "UPDATE features SET note = 'still used' WHERE _id = :id")),
-                        List.of("note", "name"),
-                        "the edited field survives, the rest is gone",
-                        found -> text(found, "note").equals("\"still used\"")
-                                && text(found, "name").isEmpty()),
+                        List.of("note"),
+                        "a deleted document stays deleted",
+                        found -> found == null),
                 new Conflict(
                         "deletes on two sides",
                         "css.properties.zoom",

@@ -557,7 +557,7 @@ class RollbackTest extends BacklogFixture {
         deliver();
         waiting()
                 .untilTrue(() ->
-                        !onDevice("SELECT * FROM stock WHERE note = 'office'").isEmpty());
+                        !onDevice("/*+ {\"#husks\": true} */ SELECT * FROM stock WHERE note = 'office'").isEmpty());
         disconnect();
         reopen(backup);
         write();

@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>There are four cases:
  *
  * <ol>
- * <li>If the condition reads the clock, nothing is known, and every change of the query's collections may change the
- *     result.
+ * <li>If the query reads husks or its condition reads the clock, nothing is known, and every change of the query's
+ *     collections may change the result.
  * <li>Otherwise every document that contributes to the result meets a known condition. A join has one condition for
  *     each of its {@link #terms}, and a query with subqueries counts as a join. It may have {@link #lookups}.
  * <li>If, in addition, the query is no join and each such document yields one row by itself, the query
@@ -90,7 +90,7 @@ public final class LiveSelect {
         Expression where = !single || select.where() == null ? null : binder.bind(select.where(), "WHERE");
         collection = term.collection();
         typing = term.typing();
-        testable = single && (where == null || !Compiler.readsTheClock(where));
+        testable = single && !statement.readsHusks() && (where == null || !Compiler.readsTheClock(where));
         condition = !testable || where == null ? null : preparation.compiled(where);
         ObservedArguments observed = new ObservedArguments(statement, arguments);
         terms = hasOneTerm ? List.of() : LiveTerm.of(observed, select);

@@ -8,6 +8,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.access.Selection;
 import io.ibid.core.query.data.DocumentAccess;
+import io.ibid.core.query.data.HuskSource;
 import io.ibid.core.query.data.RestrictedSource;
 import io.ibid.core.query.data.RestrictedTarget;
 import io.ibid.core.query.data.Row;
@@ -66,6 +67,7 @@ public final class Statement {
     private final List<DoubtfulName> doubtfulNames;
     private final boolean hasNestedSubquery;
     private final boolean isVolatile;
+    private final boolean readsHusks;
     private final StatementKind kind;
     private final StatementKind innerKind;
     private final boolean forServers;
@@ -92,6 +94,7 @@ public final class Statement {
         doubtfulNames = preparation.doubtfulNames();
         hasNestedSubquery = preparation.hasNestedSubquery();
         isVolatile = preparation.compiler().hasVolatileCall();
+        readsHusks = preparation.readsHusks();
         StatementKind written = StatementKind.of(command);
         kind = preparation.isProfiled() ? written.profiled() : written;
         innerKind = StatementKind.of(command.inner());
@@ -121,6 +124,7 @@ public final class Statement {
         doubtfulNames = prepared.doubtfulNames;
         hasNestedSubquery = prepared.hasNestedSubquery;
         isVolatile = prepared.isVolatile;
+        readsHusks = prepared.readsHusks;
         kind = prepared.kind;
         innerKind = prepared.innerKind;
         forServers = prepared.forServers;
@@ -207,6 +211,10 @@ public final class Statement {
         return isVolatile;
     }
 
+    boolean readsHusks() {
+        return readsHusks;
+    }
+
     List<DoubtfulName> doubtfulNames() {
         return doubtfulNames;
     }
@@ -218,8 +226,10 @@ public final class Statement {
         }
     }
 
+    /** Returns the part of a source that this statement reads. */
     Source restricted(Source source, Limits limits) {
-        return access == null ? source : new RestrictedSource(source, access, limits);
+        Source selected = readsHusks ? new HuskSource(source.withHusks(), limits) : source;
+        return access == null ? selected : new RestrictedSource(selected, access, limits);
     }
 
     /** Returns whether the statement joins collections. It can then be executed only if suitable indexes exist. */
@@ -354,7 +364,7 @@ public final class Statement {
             return switch (program) {
                 case Program.Select select -> {
                     checkAliases(() -> readable, scope);
-                    yield execution.select(select, readable);
+                    yield readsHusks ? execution.selectHusks(select, readable) : execution.select(select, readable);
                 }
                 case Program.Explain(Program shown) -> execution.explain(shown, readable);
                 case Program.Advise advise -> new Adviser(kind, scope, readable, subqueries, text).advise(advise, null);

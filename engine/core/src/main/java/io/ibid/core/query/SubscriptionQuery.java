@@ -130,7 +130,9 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
             requireSubscribable(select);
             Preparation preparation = new Preparation(text, options.withSchema(DeclaredSchema.NONE));
             Term term = select.from() == null ? Term.dual() : preparation.term(select.from());
-            preparation.directives(select.directive(), term);
+            if (preparation.directives(select.directive(), term).husks()) {
+                throw unsupported("#husks", 0);
+            }
             Expression where = select.where() == null
                     ? null
                     : preparation.binder(List.of(term)).bind(select.where(), "WHERE");

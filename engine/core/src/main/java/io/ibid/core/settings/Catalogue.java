@@ -54,7 +54,7 @@ public final class Catalogue {
 
     // ---- documents and transactions
 
-    public static final Parameter<Boolean> HIDE_HUSKED_DOCUMENTS = flag("hide_husked_documents", false, AT_ONCE);
+    public static final Parameter<Boolean> HIDE_HUSKED_DOCUMENTS = flag("hide_husked_documents", true, AT_ONCE);
     public static final Parameter<String> FORBIDDEN_WRITES =
             added("forbidden_writes", Choice.of("WARN", "FAIL"), Value.of("FAIL"), AT_ONCE);
     public static final Parameter<String> LOGGED_OUT_WRITES =

@@ -95,7 +95,7 @@ class InsertTest {
                 .isEqualTo(id("x")));
         assertThat(store.read("x")).isEqualTo("{\"_id\":\"x\",\"a\":1.0,\"b\":2,\"e\":{},\"m\":{\"p\":5,\"q\":[1]}}");
         Delta delta = store.record("x").document().extract(new Known.ByCommit(1));
-        assertThat(delta.slots().size()).as("EXIST, a and m.p").isEqualTo(3);
+        assertThat(delta.slots().size()).as("a and m.p").isEqualTo(2);
     }
 
     @Test

@@ -36,17 +36,21 @@ class ParametersAndSyncTest {
             other.sync().stop();
             run(one, "DELETE FROM c");
             run(other, "UPDATE c SET a = 2");
+            BlockingQueue<List<String>> husks = observed(one, "/*+ {\"#husks\": true} */ SELECT a FROM c");
+            assertThat(husks.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEmpty();
             connect(one, other);
-            await(one, "SELECT a FROM c", rows -> rows.equals(List.of("{\"a\":2}")));
+            assertThat(husks.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("{\"a\":2}");
+            assertThat(run(one, "SELECT a FROM c")).isEmpty();
+            run(one, "ALTER SYSTEM SET hide_husked_documents = false");
 
             BlockingQueue<List<String>> kept = observed(one, "SELECT a FROM c ORDER BY a");
             BlockingQueue<List<String>> run = observed(one, "SELECT COUNT(*) AS n FROM c");
             assertThat(kept.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("{\"a\":2}");
             assertThat(run.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("{\"n\":1}");
-            run(one, "ALTER SYSTEM SET hide_husked_documents = true");
+            run(one, "ALTER SYSTEM RESET hide_husked_documents");
             assertThat(kept.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEmpty();
             assertThat(run.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("{\"n\":0}");
-            run(one, "ALTER SYSTEM RESET hide_husked_documents");
+            run(one, "ALTER SYSTEM SET hide_husked_documents = false");
             assertThat(kept.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("{\"a\":2}");
             assertThat(run.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("{\"n\":1}");
         }

@@ -259,7 +259,7 @@ public final class PermissionsReport {
                 .put("id", id.value())
                 .put(
                         "exists",
-                        Value.of(snapshot.source(ReadSettings.SHOWN).find(collection, id, Typing.FLEXIBLE) != null))
+                        Value.of(snapshot.source(ReadSettings.HIDDEN).find(collection, id, Typing.FLEXIBLE) != null))
                 .build();
     }
 

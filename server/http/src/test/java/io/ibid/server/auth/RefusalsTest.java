@@ -534,6 +534,7 @@ final class RefusalsTest {
     @Test
     void a_husk_is_tested_by_its_remaining_fields_whose_keys_may_be_any_valid_string() {
         app.sync.stop();
+        run("ALTER SYSTEM SET hide_husked_documents = false");
         String update = "UPDATE jobs SET items[:key] = 2 WHERE _id = 1";
         assertThatThrownBy(() -> app.store.execute(update, Map.of("key", "\ud83d")))
                 .hasMessageContaining("surrogate");

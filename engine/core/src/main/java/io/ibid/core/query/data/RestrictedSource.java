@@ -68,6 +68,16 @@ public record RestrictedSource(Source source, DocumentAccess access, WorkLimits 
     }
 
     @Override
+    public boolean mayHaveHusks(String collection) {
+        return source.mayHaveHusks(collection);
+    }
+
+    @Override
+    public Source withHusks() {
+        return new RestrictedSource(source.withHusks(), access, limits);
+    }
+
+    @Override
     public IndexCatalogue indexes() {
         return source.indexes();
     }

@@ -47,6 +47,11 @@ public final class RestrictedTarget extends WriteCheckedTarget {
     }
 
     @Override
+    public boolean mayEvict(String collection, DocumentId id) {
+        return access.mayWrite(collection, id);
+    }
+
+    @Override
     public boolean evict(String collection, DocumentId id) {
         check("evict", collection, id);
         return target.evict(collection, id);

@@ -26,6 +26,11 @@ public interface Row {
         return DocumentId.of(id());
     }
 
+    /** Returns whether the document is deleted, and has only the fields that were updated concurrently. */
+    default boolean isHusk() {
+        return false;
+    }
+
     /**
      * Returns the value of one field, or MISSING if it does not exist or the path crosses a value that is not an
      * object. The path may lead through maps, registers that hold an object, and attachment tokens, and only the result

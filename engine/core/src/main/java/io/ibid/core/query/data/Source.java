@@ -44,6 +44,16 @@ public interface Source {
         return count;
     }
 
+    /** Returns whether the collection may have husks, hidden or shown. The cost does not grow with the collection. */
+    default boolean mayHaveHusks(String collection) {
+        return false;
+    }
+
+    /** Returns the same data, in which husks are visible whatever the settings say. */
+    default Source withHusks() {
+        return this;
+    }
+
     /** Returns the indexes that {@link #scanIndex} and {@link #openInverted} can read. */
     IndexCatalogue indexes();
 

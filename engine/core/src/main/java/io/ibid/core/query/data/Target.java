@@ -58,11 +58,21 @@ public interface Target {
      */
     boolean update(String collection, DocumentId id, List<Modification> modifications, Typing typing);
 
-    /** Deletes the document on all peers, and returns false if there is no such visible document. */
+    /** Deletes the document or its husk on all peers, and returns false if there is neither. */
     boolean delete(String collection, DocumentId id);
 
-    /** Evicts the document from this device only, and returns false if there is no such visible document. */
+    /** Evicts the document or its husk from this device only, and returns false if there is neither. */
     boolean evict(String collection, DocumentId id);
+
+    /** Returns whether the caller's permissions allow {@link #delete}. */
+    default boolean mayDelete(String collection, DocumentId id) {
+        return true;
+    }
+
+    /** Returns whether the caller's permissions allow {@link #evict}. */
+    default boolean mayEvict(String collection, DocumentId id) {
+        return true;
+    }
 
     /**
      * Discards a user's undelivered changes of a visible or hidden document, and the blobs whose tokens these changes

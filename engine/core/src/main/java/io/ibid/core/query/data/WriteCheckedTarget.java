@@ -78,6 +78,11 @@ public class WriteCheckedTarget implements Target {
     }
 
     @Override
+    public boolean mayDelete(String collection, DocumentId id) {
+        return mayWrite.test(collection, id) && target.mayDelete(collection, id);
+    }
+
+    @Override
     public boolean evict(String collection, DocumentId id) {
         return target.evict(collection, id);
     }

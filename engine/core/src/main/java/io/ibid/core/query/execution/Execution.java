@@ -45,6 +45,7 @@ public final class Execution {
     private final Subqueries subqueries;
     private @Nullable Plan plan;
     private long planNs;
+    private boolean keepsIncomplete;
 
     /**
      * @param profile null unless the statement is profiled
@@ -70,6 +71,12 @@ public final class Execution {
     public Result select(Program.Select select, Source source) {
         Cursor cursor = open(select, select.selection(), source);
         return new SelectResult(cursor, kind, scope, this, rows -> profileRow(select, source, rows));
+    }
+
+    /** As {@link #select}, but keeps the rows that lack a REQUIRED field, as most husks do. */
+    public Result selectHusks(Program.Select select, Source source) {
+        keepsIncomplete = true;
+        return select(select, source);
     }
 
     public Result explain(Program shown, Source source) {
@@ -102,7 +109,7 @@ public final class Execution {
         plan = chosen;
         reportPlan(program, chosen);
         Cursors cursors = new Cursors(source, scope, text, profiler, subqueries.systemRows());
-        if (program instanceof Program.Update || program instanceof Program.Remove) {
+        if (keepsIncomplete || program instanceof Program.Update || program instanceof Program.Remove) {
             cursors.keepIncomplete();
         }
         return cursors.open(selection, chosen);

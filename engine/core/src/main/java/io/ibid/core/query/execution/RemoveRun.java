@@ -3,9 +3,12 @@ package io.ibid.core.query.execution;
 import io.ibid.core.query.cursor.Cursor;
 import io.ibid.core.query.cursor.Identifiers;
 import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.data.Target;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.expression.Scope;
+import io.ibid.core.query.function.Arithmetic;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.preparation.Program;
 import io.ibid.core.value.DocumentId;
@@ -39,9 +42,19 @@ final class RemoveRun {
 
     Result run() {
         PendingWrites writes = execution.writesTo(remove.target());
-        try (Cursor rows = execution.open(remove, remove.rows(), target.source())) {
+        Plan.Bounds bounds = remove.rows().bounds();
+        Source visible = target.source();
+        boolean mayFindHusks = !remove.target().system() && visible.mayHaveHusks(collection);
+        boolean readsHusks = mayFindHusks && bounds.areOpen();
+        long selected = 0;
+        try (Cursor rows = execution.open(remove, remove.rows(), readsHusks ? visible.withHusks() : visible)) {
             while (rows.next()) {
                 DocumentId id = execution.current().documentId();
+                if (readsHusks && isHiddenHusk(id)) {
+                    writes.submit(() -> removeHusk(id), () -> PendingWrites.bytesOf(id, List.of()));
+                    continue;
+                }
+                selected++;
                 Row row = remove.target().system() || remove.returning() != null ? execution.current() : null;
                 writes.submit(
                         () -> write(id, row),
@@ -49,6 +62,13 @@ final class RemoveRun {
             }
         }
         writes.flush();
+        if (mayFindHusks
+                && bounds.limit() != null
+                && bounds.offset() == null
+                && Arithmetic.wholeAsInteger(bounds.limit().evaluate(scope)) instanceof Value.Int(long limit)
+                && selected < limit) {
+            removeHusks(limit - selected);
+        }
         // A refused deletion or a hidden copy is not a row, so only a statement that merely names ids can select one.
         if (named != null
                 && remove.rows().access().conditions().isEmpty()
@@ -60,6 +80,33 @@ final class RemoveRun {
             }
         }
         return outcome.result();
+    }
+
+    /** Gives husks the part of a LIMIT that the documents have left. So a husk never takes the place of a document. */
+    private void removeHusks(long countMax) {
+        long removed = 0;
+        try (Cursor rows = execution.open(remove, remove.rows(), target.source().withHusks())) {
+            while (removed < countMax && rows.next()) {
+                DocumentId id = execution.current().documentId();
+                if (isHiddenHusk(id) && removeHusk(id)) {
+                    removed++;
+                }
+            }
+        }
+    }
+
+    private boolean isHiddenHusk(DocumentId selected) {
+        return target.source().find(collection, selected, Typing.FLEXIBLE) == null;
+    }
+
+    /** The caller cannot see the husk, so it gives no row of RETURNING, and a forbidden one fails no statement. */
+    private boolean removeHusk(DocumentId id) {
+        boolean isAllowed = remove.evict() ? target.mayEvict(collection, id) : target.mayDelete(collection, id);
+        boolean isRemoved = isAllowed && execution.profiler.change(() -> removeDocument(id));
+        if (isRemoved) {
+            outcome.add(id, () -> null);
+        }
+        return isRemoved;
     }
 
     /** @param row null unless RETURNING or a system collection needs it */

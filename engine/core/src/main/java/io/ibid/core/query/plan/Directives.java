@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param joinsMax the most joins of the statement
  * @param profile whether the statement also returns its profile
  * @param undeclared whether the term ignores the schema
+ * @param husks whether the statement reads husks instead of documents
  * @param indexes the only indexes that may be used, which are then preferred to a scan; empty for none, and null for
  *     any
  */
@@ -29,9 +30,10 @@ public record Directives(
         boolean profile,
         boolean undeclared,
         boolean restartCounters,
+        boolean husks,
         @Nullable List<String> indexes) {
 
-    public static final Directives NONE = new Directives(true, false, 0, 5, 256, 64, 10, false, false, false, null);
+    public static final Directives NONE = new Directives(true, false, 0, 5, 256, 64, 10, false, false, false, false, null);
 
     public Directives withIndexes(List<String> names) {
         return new Directives(
@@ -45,6 +47,7 @@ public record Directives(
                 profile,
                 undeclared,
                 restartCounters,
+                husks,
                 names.stream().filter(name -> !name.isEmpty()).toList());
     }
 

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class DirectiveReader {
     private static final List<String> NAMES = List.of(
             "#disable_index_scan",
+            "#husks",
             "#index",
             "#intersects",
             "#max_inlist",
@@ -92,7 +93,11 @@ public final class DirectiveReader {
      */
     public static List<Warning> check(Value.Struct directives) {
         Warnings warnings = new Warnings();
-        new DirectiveReader("", warnings, null).read(directives);
+        DirectiveReader reader = new DirectiveReader("", warnings, null);
+        reader.read(directives);
+        if (reader.read.husks()) {
+            throw reader.error(ErrorCode.QUERY_EVALUATION, "#husks belongs in a SELECT, and cannot be a default");
+        }
         return warnings.list();
     }
 
@@ -153,6 +158,7 @@ public final class DirectiveReader {
         boolean profile = d.profile();
         boolean undeclared = d.undeclared();
         boolean restartCounters = d.restartCounters();
+        boolean husks = d.husks();
         List<String> indexes = d.indexes();
         switch (name) {
             case "#disable_index_scan" -> scans = !bool(name, value);
@@ -160,6 +166,7 @@ public final class DirectiveReader {
             case "#profile" -> profile = bool(name, value);
             case "#undeclared" -> undeclared = bool(name, value);
             case "#restart_counters" -> restartCounters = bool(name, value);
+            case "#husks" -> husks = bool(name, value);
             case "#intersects" -> intersects = number(name, value);
             case "#max_scans" -> scansMax = number(name, value);
             case "#max_inlist" -> inListMax = number(name, value);
@@ -179,6 +186,7 @@ public final class DirectiveReader {
                 profile,
                 undeclared,
                 restartCounters,
+                husks,
                 indexes);
     }
 

@@ -37,6 +37,7 @@ public final class Preparation {
     private final SchemaTerms schemaTerms;
     private final boolean observed;
     private boolean profiled;
+    private boolean readsHusks;
     private boolean advised;
     private boolean forServers;
 
@@ -60,6 +61,12 @@ public final class Preparation {
         allowSubqueriesOf(command.inner());
         Program program = inner(command);
         compiler.finish();
+        if (readsHusks
+                && !(command.inner() instanceof Command.Select select
+                        && select.joins().isEmpty()
+                        && subqueries().isEmpty())) {
+            throw error(QUERY_UNSUPPORTED, "#husks needs a SELECT without joins and subqueries", 0);
+        }
         return program;
     }
 
@@ -91,6 +98,11 @@ public final class Preparation {
 
     boolean isObserved() {
         return observed;
+    }
+
+    /** Returns whether the directive {@code #husks} applies. */
+    public boolean readsHusks() {
+        return readsHusks;
     }
 
     /** Returns whether PROFILE or a directive requests a profile. */
@@ -287,6 +299,7 @@ public final class Preparation {
         }
         Directives directives = DirectiveReader.read(this, comment, term);
         profiled |= directives.profile();
+        readsHusks |= directives.husks();
         return directives;
     }
 

@@ -209,6 +209,11 @@ final class PendingTable {
         return view;
     }
 
+    /** Returns the number of attached views, which is a number that none of them has for its keys. */
+    int viewCount() {
+        return views.size();
+    }
+
     private PendingStorage storage() {
         PendingStorage table = storage;
         if (table == null) {

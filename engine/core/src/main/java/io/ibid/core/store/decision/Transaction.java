@@ -283,7 +283,10 @@ public final class Transaction implements Target {
             return false;
         }
         Edit edit = edit(pending, target);
-        edit.insert(hideHusks());
+        // Differences are an update: if they overruled a concurrent DELETE, the document would return as a fragment.
+        if (seen == null || isHusk(record)) {
+            edit.insert(hideHusks());
+        }
         if (seen == null) {
             fields.upsert(edit, document);
         } else {
@@ -417,11 +420,11 @@ public final class Transaction implements Target {
         Pending pending = load(new DocumentKey(collection, id));
         adoptLocalSeed(pending);
         Record record = pending.record(image);
-        if (record == null || !record.isVisible(hideHusks())) {
+        if (record == null || !record.isVisible(/* hideHusks= */ false)) {
             return false;
         }
         Document target = pending.document(image);
-        edit(pending, target).delete(hideHusks(), hint(record));
+        edit(pending, target).delete(/* hideHusks= */ false, hint(record));
         wrote(pending, writer.encode(target, Arrivals.PENDING, hlc), target.vv());
         return true;
     }
@@ -443,7 +446,7 @@ public final class Transaction implements Target {
     public boolean evict(String collection, DocumentId id) {
         Pending pending = load(new DocumentKey(collection, id));
         Record record = pending.record(image);
-        if (record == null || !record.isVisible(hideHusks())) {
+        if (record == null || !record.isVisible(/* hideHusks= */ false)) {
             return false;
         }
         Document copy = retainer.copyOf(pending, record);

@@ -54,6 +54,8 @@ final class TransactionSource implements Source {
     /** The collections in which a scan has skipped an id before its first row. Only they pay for {@link DrainedIds}. */
     private final Set<String> draining = new LinkedHashSet<>(0);
 
+    private @Nullable TransactionSource withHusks;
+
     TransactionSource(Image image, ReadSettings settings, PendingTable pendings, SnapshotSource base) {
         this.image = image;
         this.settings = settings;
@@ -126,6 +128,21 @@ final class TransactionSource implements Source {
         return stored + written.difference();
     }
 
+    /** Only a merge makes a husk, so the transaction's writes add none. */
+    @Override
+    public boolean mayHaveHusks(String collection) {
+        return base.mayHaveHusks(collection);
+    }
+
+    @Override
+    public Source withHusks() {
+        if (withHusks == null) {
+            withHusks =
+                    hideHusks() ? new TransactionSource(image, ReadSettings.SHOWN, pendings, base.withHusks()) : this;
+        }
+        return withHusks;
+    }
+
     @Override
     public IndexCatalogue indexes() {
         return base.indexes();
@@ -139,7 +156,7 @@ final class TransactionSource implements Source {
         PendingStorage storage = pendings.flush();
         PendingEntries written = entries.computeIfAbsent(
                 new TypedIndex(index, typing),
-                unused -> pendings.attach(new PendingEntries(image, storage, nextView(), index, typing, hideHusks())));
+                unused -> pendings.attach(new PendingEntries(image, storage, pendings.viewCount(), index, typing, hideHusks())));
         return written.mergedWith(base, span, reverse, limits);
     }
 
@@ -152,12 +169,8 @@ final class TransactionSource implements Source {
         PendingPostings written = postings.computeIfAbsent(
                 index,
                 unused -> pendings.attach(new PendingPostings(
-                        image, storage, nextView(), image.indexes().finished(index))));
+                        image, storage, pendings.viewCount(), image.indexes().finished(index))));
         return base.openInverted(index, typing, limits, written.open());
-    }
-
-    private int nextView() {
-        return entries.size() + postings.size();
     }
 
     @Override

@@ -10,4 +10,7 @@ public record ReadSettings(boolean hideHusks) {
 
     /** Husks are shown. */
     public static final ReadSettings SHOWN = new ReadSettings(false);
+
+    /** Husks are hidden, as they are by default. */
+    public static final ReadSettings HIDDEN = new ReadSettings(true);
 }

@@ -85,6 +85,16 @@ public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRo
     }
 
     @Override
+    public boolean mayHaveHusks(String collection) {
+        return snapshot.count(collection).husks() > 0;
+    }
+
+    @Override
+    public SnapshotSource withHusks() {
+        return new SnapshotSource(snapshot, ReadSettings.SHOWN, systemRows);
+    }
+
+    @Override
     public IndexCatalogue indexes() {
         return snapshot.image().indexes().catalogue();
     }

@@ -71,6 +71,11 @@ public class DocumentRow implements Row {
     }
 
     @Override
+    public boolean isHusk() {
+        return !record.isVisible(/* hideHusks= */ true);
+    }
+
+    @Override
     public Value field(Path path) {
         return record.guarded(() -> view.valueAt(path));
     }
