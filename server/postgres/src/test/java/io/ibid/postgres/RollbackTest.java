@@ -556,8 +556,8 @@ class RollbackTest extends BacklogFixture {
         offline("DELETE FROM stock WHERE _id = 4");
         deliver();
         waiting()
-                .untilTrue(() ->
-                        !onDevice("/*+ {\"#husks\": true} */ SELECT * FROM stock WHERE note = 'office'").isEmpty());
+                .untilTrue(() -> !onDevice("/*+ {\"#husks\": true} */ SELECT * FROM stock WHERE note = 'office'")
+                        .isEmpty());
         disconnect();
         reopen(backup);
         write();

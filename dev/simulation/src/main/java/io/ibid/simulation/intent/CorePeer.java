@@ -40,6 +40,7 @@ public final class CorePeer implements StatementPeer {
     private final VirtualTime time;
     private final SimulatedPeer peer;
     private final Map<String, StatementOptions> optionsBySchema = new TreeMap<>();
+    private final Map<String, Statement> statements = new TreeMap<>();
 
     /** Creates a stopped peer with a skewed clock. Number 0 is the server. */
     public CorePeer(VirtualTime time, SimulatedNetwork network, SplittableRandom random, int number) {
@@ -101,7 +102,8 @@ public final class CorePeer implements StatementPeer {
         public StatementReply run(String schema, String statement, String arguments) {
             StatementOptions options = optionsBySchema.computeIfAbsent(
                     schema, text -> StatementOptions.FLEXIBLE.withSchema(Schemas.parse(text)));
-            try (Result result = Statement.prepare(statement, options)
+            try (Result result = statements
+                    .computeIfAbsent(schema + statement, text -> Statement.prepare(statement, options))
                     .execute(transaction, (Value.Struct) Json.parse(arguments), Limits.of(0, STATEMENT_BYTES_MAX))) {
                 List<ResultRow> rows = result.rest();
                 return new StatementReply(

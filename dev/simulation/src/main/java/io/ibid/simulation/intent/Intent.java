@@ -44,17 +44,6 @@ final class Intent {
         this.seen = seen;
     }
 
-    /** Withdraws what a creation has meant for one of the order's fields. */
-    void leaveAlone(String field) {
-        for (Map<String, ?> values : List.of(entered, started, set)) {
-            values.keySet().removeIf(path -> path.equals(field) || path.startsWith(field + "."));
-        }
-        if (field.equals("lines")) {
-            placed.clear();
-            sequence = List.of();
-        }
-    }
-
     boolean follows(Intent other) {
         return seen.contains(other);
     }

@@ -155,7 +155,8 @@ public final class IntentRun {
             List<OrderScreen> screens = new ArrayList<>();
             users.forEach(user -> user.visit(order, screens::add));
             if (screens.stream()
-                    .allMatch(screen -> screen.hasReceivedAll() && screen.stored.equals(screens.getFirst().stored))) {
+                    .allMatch(screen -> screen.hasReceivedAll()
+                            && screen.orderOrHusk().equals(screens.getFirst().orderOrHusk()))) {
                 return;
             }
         }
@@ -166,9 +167,9 @@ public final class IntentRun {
         Set<String> copies = new TreeSet<>();
         for (OrderUser user : users) {
             user.visit(order, screen -> {
-                IntentOracle.check(order.all(), screen.stored, true);
+                screen.check(order.all(), screen.stored, /* isFinal= */ true);
                 screen.read();
-                copies.add(Json.write(screen.stored));
+                copies.add(Json.write(screen.orderOrHusk()));
             });
         }
         if (copies.size() > 1) {

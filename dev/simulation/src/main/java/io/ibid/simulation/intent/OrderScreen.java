@@ -9,10 +9,9 @@ import io.ibid.simulation.intent.StatementPeer.StatementReply;
 import io.ibid.simulation.intent.StatementPeer.WriteReceipt;
 import io.ibid.simulation.oracle.Violation;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** An app's access to one order during one transaction. It checks the order before and after a write, and the warnings. */
@@ -31,6 +30,9 @@ final class OrderScreen {
     /** The order with all its declared values when the transaction began. It is empty if there was none. */
     final Value.Struct stored;
 
+    /** The edits that a hidden husk holds. It is empty if there is no such husk. */
+    final Value.Struct husk;
+
     /** What a server without the schema would show of {@link #stored}. */
     private final Value.Struct undeclared;
 
@@ -42,27 +44,36 @@ final class OrderScreen {
         received = history.receivedBy(transaction);
         stored = row(select(OrderApp.RELEASED));
         undeclared = row(select(OrderApp.UNDECLARED));
-        IntentOracle.check(received, stored, false);
+        husk = stored.isEmpty() ? readHusk() : Value.Struct.EMPTY;
+        check(received, stored, /* isFinal= */ false);
+    }
+
+    /** Checks an order. A deleted one must be gone, and its husk must hold the edits that the deletion has not seen. */
+    void check(List<Intent> intents, Value.Struct order, boolean isFinal) {
+        if (app == OrderApp.RELEASED || IntentOracle.exists(intents)) {
+            IntentOracle.check(intents, order, isFinal);
+        } else if (order.isEmpty()) {
+            IntentOracle.check(intents, readHusk(), isFinal);
+        } else {
+            throw new Violation("deletion", user + " sees " + print(order) + " of a deleted order");
+        }
+    }
+
+    private Value.Struct readHusk() {
+        return row(succeed(OrderApp.RELEASED, "/*+ {\"#husks\": true} */ SELECT * FROM orders" + where()));
+    }
+
+    /** Returns the order or its husk, on which all peers must agree. Release 0.5.0 shows a husk as an order. */
+    Value.Struct orderOrHusk() {
+        return stored.isEmpty() ? husk : stored;
     }
 
     boolean hasReceivedAll() {
         return received.size() == history.all().size();
     }
 
-    /** Returns whether the order is deleted, and shows only what users have edited meanwhile. */
-    boolean showsHusk() {
-        return !stored.isEmpty() && !IntentOracle.exists(received);
-    }
-
-    /** Returns the fields that the order has, with whichever type. */
-    Set<String> presentFields() {
-        Set<String> names = new TreeSet<>(OrderValues.fields(stored).keySet());
-        names.addAll(OrderValues.fields(undeclared).keySet());
-        return names;
-    }
-
     Intent newIntent() {
-        return new Intent(Set.copyOf(received));
+        return new Intent(new LinkedHashSet<>(received));
     }
 
     /** Whether the field exists, and shows the same with and without a schema. */
@@ -115,8 +126,10 @@ final class OrderScreen {
         reply.warnings().forEach(warning -> history.transcript.add("    warning: " + warning));
         List<Intent> effective = new ArrayList<>(received);
         String error = reply.error();
+        List<Intent> meant =
+                intent.isCreation && !husk.isEmpty() ? List.of(discardHusk(intent), intent) : List.of(intent);
         if (error == null) {
-            effective.add(intent);
+            effective.addAll(meant);
         } else if (mayBeRejected
                 && error.startsWith("QUERY_EVALUATION")
                 && error.contains("rows")
@@ -126,14 +139,22 @@ final class OrderScreen {
             throw new Violation("statement", error);
         }
         if (error == null && receipt != null) {
-            history.add(intent, receipt);
+            meant.forEach(part -> history.add(part, receipt));
         }
         Value.Struct after = row(select(OrderApp.RELEASED));
-        IntentOracle.check(effective, after, false);
+        check(effective, after, /* isFinal= */ false);
         if (error == null && !after.isEmpty() && !app.isReleased()) {
             checkSplitWarnings(reply, after);
         }
         return reply;
+    }
+
+    /** A user who creates an order again wants nothing of the deleted one. Returns that part of the creation. */
+    private Intent discardHusk(Intent creation) {
+        Intent deletion = newIntent();
+        deletion.removed.add(Intent.ORDER);
+        creation.seen.add(deletion);
+        return deletion;
     }
 
     /** A write must warn if it hides a value from the other side, and must not name a split where there is none. */

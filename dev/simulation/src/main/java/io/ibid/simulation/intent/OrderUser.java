@@ -90,9 +90,7 @@ final class OrderUser {
             draft.create();
             boolean isNew = screen.stored.isEmpty();
             String policy = isNew && random.nextBoolean() ? "" : " ON ID CONFLICT DO NOTHING";
-            // Since 0.6.0, DO NOTHING revives a husk, and adds the fields that it lacks.
-            intent.isCreation = isNew || (screen.showsHusk() && app != OrderApp.RELEASED);
-            screen.presentFields().forEach(intent::leaveAlone);
+            intent.isCreation = isNew;
             screen.write(
                     intent.isCreation ? intent : screen.newIntent(),
                     app.insertDirective() + "INSERT INTO " + app.collection() + " DOCUMENTS (:order)" + policy,
@@ -177,7 +175,6 @@ final class OrderUser {
         }
     }
 
-    /** An empty array that has become absent is no change that a user could miss. */
     private static List<String> commonLines(Value.Struct order, Value.Struct other) {
         return OrderValues.lineIds(order).stream()
                 .filter(OrderValues.lineIds(other)::contains)

@@ -45,8 +45,8 @@ class HuskTest {
 
     private static SearchedStore peer(int device) {
         SearchedStore peer = new SearchedStore(device);
-        peer.store.settings =
-                new WriteSettings(new ReadSettings(Catalogue.HIDE_HUSKED_DOCUMENTS.standard().equals(Value.TRUE)), 1 << 20, 1 << 20);
+        peer.store.settings = new WriteSettings(
+                new ReadSettings(Catalogue.HIDE_HUSKED_DOCUMENTS.standard().equals(Value.TRUE)), 1 << 20, 1 << 20);
         return peer;
     }
 
@@ -107,8 +107,8 @@ class HuskTest {
 
     @Test
     void a_subscription_refuses_the_directive() {
-        assertThatThrownBy(() ->
-                        SubscriptionQuery.prepare(HUSKS + "SELECT * FROM c", StatementOptions.FLEXIBLE, Value.Struct.EMPTY))
+        assertThatThrownBy(() -> SubscriptionQuery.prepare(
+                        HUSKS + "SELECT * FROM c", StatementOptions.FLEXIBLE, Value.Struct.EMPTY))
                 .hasMessageContaining("#husks");
     }
 
@@ -153,7 +153,9 @@ class HuskTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "DO NOTHING", "DO UPDATE", "DO UPDATE_LOCAL_DIFF"})
     void an_insert_creates_the_order_afresh(String policy) {
-        run(here, "INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 9})" + (policy.isEmpty() ? "" : " ON ID CONFLICT " + policy));
+        run(
+                here,
+                "INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 9})" + (policy.isEmpty() ? "" : " ON ID CONFLICT " + policy));
         sync();
         assertThat(run(other, "SELECT * FROM c WHERE _id = 1")).containsExactly("{\"_id\":1,\"n\":9}");
     }

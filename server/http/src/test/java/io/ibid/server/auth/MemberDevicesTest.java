@@ -247,7 +247,8 @@ final class MemberDevicesTest {
         rows(server, remove("a", "ben"));
         rows(device, "UPDATE members SET role = 'editor' WHERE _id.who = 'ben'");
         device.sync.start();
-        Wait.until(() -> rows(server, "/*+ {\"#husks\": true} */ SELECT * FROM members").size() == 1);
+        Wait.until(() ->
+                rows(server, "/*+ {\"#husks\": true} */ SELECT * FROM members").size() == 1);
         logIn("ben");
         awaitJobs(device);
         assertThat(report("ben")).contains("\"husks\":[{\"job\":\"a\",\"who\":\"ben\"}]", "skipped the husk");

@@ -33,7 +33,8 @@ public record Directives(
         boolean husks,
         @Nullable List<String> indexes) {
 
-    public static final Directives NONE = new Directives(true, false, 0, 5, 256, 64, 10, false, false, false, false, null);
+    public static final Directives NONE =
+            new Directives(true, false, 0, 5, 256, 64, 10, false, false, false, false, null);
 
     public Directives withIndexes(List<String> names) {
         return new Directives(

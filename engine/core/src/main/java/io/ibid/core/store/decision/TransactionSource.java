@@ -156,7 +156,8 @@ final class TransactionSource implements Source {
         PendingStorage storage = pendings.flush();
         PendingEntries written = entries.computeIfAbsent(
                 new TypedIndex(index, typing),
-                unused -> pendings.attach(new PendingEntries(image, storage, pendings.viewCount(), index, typing, hideHusks())));
+                unused -> pendings.attach(
+                        new PendingEntries(image, storage, pendings.viewCount(), index, typing, hideHusks())));
         return written.mergedWith(base, span, reverse, limits);
     }
 
