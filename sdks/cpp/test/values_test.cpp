@@ -2,7 +2,6 @@
 
 #include "support.h"
 
-#include <cmath>
 #include <locale>
 #include <optional>
 
@@ -203,12 +202,12 @@ TEST_CASE("an upsert clears an optional, and a number is read by the rules of nl
     const auto ditto = open_database();
     const Store &store = ditto->get_store();
     for (const auto &size : {std::optional(shop::Size::large), std::optional<shop::Size>()}) {
-        const Json car = {{"_id", "a"}, {"size", size}, {"whole", 3.0}, {"half", 1.5}, {"nan", std::nan("")}};
+        const Json car = {{"_id", "a"}, {"size", size}, {"whole", 3.0}, {"half", 1.5}};
         store.execute("INSERT INTO cars DOCUMENTS (:car) ON ID CONFLICT DO UPDATE", {{"car", car}});
     }
     const Json car = store.execute("SELECT * FROM cars").get_item(0).value();
 
-    CHECK((car.at("size").is_null() && car.at("nan").is_null()));
+    CHECK(car.at("size").is_null());
     CHECK(car.at("whole").get<std::uint8_t>() == 3);
     // Unlike in the other SDKs, a fraction is no error: `get` belongs to nlohmann, which truncates.
     CHECK(car.at("half").get<int>() == 1);

@@ -57,12 +57,12 @@ test('toJSON may omit its field, or return a Date', async () => {
 
 test('other values are converted as in JSON', async () => {
   const shared = { a: 1 };
-  const list = [undefined, Number.NaN, 1 / 0, new Date(0), 5n, new Map([['a', 1]]), shared, shared];
+  const list = [undefined, new Date(0), 5n, new Map([['a', 1]]), shared, shared];
   const item = await stored({ _id: 1, absent: undefined, list, bytes: Buffer.from('abc').subarray(1), big: 2n ** 62n });
   assert.equal(item.isMaterialized, false);
   assert.equal(
     item.jsonString(),
-    '{"_id":1,"big":4611686018427387904,"bytes":"YmM=","list":[null,null,null,"1970-01-01T00:00:00.000Z",5,{"a":1},{"a":1},{"a":1}]}',
+    '{"_id":1,"big":4611686018427387904,"bytes":"YmM=","list":[null,"1970-01-01T00:00:00.000Z",5,{"a":1},{"a":1},{"a":1}]}',
   );
 });
 

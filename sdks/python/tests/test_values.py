@@ -21,7 +21,7 @@ import pytest
 from pydantic.alias_generators import to_camel
 from pydantic_core import to_json
 
-from ibid import Ditto, DittoConfig, DittoError, DittoLogger, ErrorCode, LogLevel, Store, register_converter
+from ibid import Ditto, DittoConfig, DittoError, ErrorCode, Store, register_converter
 
 INSTANT = datetime(2026, 3, 15, 11, 30, 45, 120_000, timezone(timedelta(hours=1)))
 
@@ -158,8 +158,6 @@ def test_other_values_are_stored_as_pydantic_writes_them(store: Store, value: ob
         (Decimal("19.990"), 19.99),
         (Decimal("10.0"), 10.0),
         (Decimal("10"), 10),
-        (Decimal("NaN"), None),
-        (float("inf"), None),
         (-(2**63), -(2**63)),
         (INSTANT, "2026-03-15T10:30:45.120Z"),
         (datetime(2026, 3, 15), "2026-03-15T00:00:00.000"),
@@ -221,11 +219,10 @@ def test_mistakes_name_their_remedy(store: Store) -> None:
         store.execute("SELECT * FROM cars WHERE _id = :id", (1,))  # type: ignore[arg-type]
 
 
-def test_a_float_that_is_not_finite_has_a_warning(store: Store) -> None:
-    with DittoLogger.observe() as lines:
-        store.execute_sync("INSERT INTO readings DOCUMENTS (:doc)", {"doc": {"humidity": float("nan")}})
-        DittoLogger.log(LogLevel.WARNING, "The test has stored the humidity")
-        assert "The test" not in next(line.message for line in lines if "humidity" in line.message)
+@pytest.mark.parametrize("number", [float("nan"), float("inf"), Decimal("NaN")])
+def test_a_number_that_is_not_finite_is_rejected(store: Store, number: object) -> None:
+    with pytest.raises(DittoError, match="humidity"):
+        store.execute_sync("INSERT INTO readings DOCUMENTS (:doc)", {"doc": {"humidity": number}})
 
 
 def test_rows_read_back_into_the_apps_classes(store: Store) -> None:

@@ -59,14 +59,13 @@
     - {execute: INSERT INTO things DOCUMENTS (:doc), args: {doc: &whole {_id: a, floats: [1.0, 0.0, -7.0, 4294967296.0], integer: 1}}}
     - {execute: SELECT * FROM things, ok: {rows: [*whole], json: [{$json: *whole}]}}
 
-- name: a float that is not finite is stored as null
+- name: a float that is not finite is rejected
   steps:
     - open: till
-    - execute: INSERT INTO things DOCUMENTS (:doc)
-      args: &notFinite {doc: {_id: a, floats: [.nan, .inf, -.inf]}}
-      except: &rejectsNotFinite {kotlin: its released API rejects such a float}
-    - {execute: SELECT * FROM things, ok: {rows: [{_id: a, floats: [null, null, null]}]}, except: *rejectsNotFinite}
-    - {execute: INSERT INTO things DOCUMENTS (:doc), args: *notFinite, error: query/arguments-invalid, only: [kotlin]}
+    - {execute: INSERT INTO things DOCUMENTS (:doc), args: {doc: {_id: a, floats: [.nan]}}, error: query/arguments-invalid}
+    - {execute: INSERT INTO things DOCUMENTS (:doc), args: {doc: {_id: a, floats: [.inf]}}, error: query/arguments-invalid}
+    - {execute: INSERT INTO things DOCUMENTS (:doc), args: {doc: {_id: a, floats: [-.inf]}}, error: query/arguments-invalid}
+    - {execute: SELECT * FROM things, ok: {rows: []}}
 
 - name: text keeps NUL, emoji and quotes, also in a name and in a statement
   steps:

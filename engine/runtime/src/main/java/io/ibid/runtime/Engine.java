@@ -231,7 +231,7 @@ public final class Engine {
      */
     public Subscription subscribe(String text, Value.Struct arguments, StatementOptions options, Priority priority) {
         try {
-            SubscriptionQuery query = SubscriptionQuery.prepare(text, options, arguments);
+            SubscriptionQuery query = SubscriptionQuery.ofApplication(text, options, arguments);
             Subscription subscription = Subscription.open(database.sync().subscriptions(), loop, query, priority, text);
             refusedSubscriptions.accepted(text);
             return subscription;

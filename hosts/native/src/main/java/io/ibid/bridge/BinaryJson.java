@@ -22,7 +22,7 @@ final class BinaryJson {
     /** @throws MalformedException if the bytes are not such JSON */
     static Value parse(byte[] utf8, ParseBudget budget) {
         Value value = unwrapped(Json.parse(utf8, budget));
-        ChangedValues.warnIfRounded(utf8);
+        ChangedValues.checkNumbers(utf8);
         return value;
     }
 

@@ -39,7 +39,7 @@ abstract sealed class FieldsBuilder permits DittoCborSerializable.Dictionary.Bui
         return putting(key, DittoCborSerializable.of(number));
     }
 
-    /** Puts a number. NaN and the infinities become null. */
+    /** Puts a number. No document can store NaN or an infinity. */
     public DittoCborSerializable.Dictionary.Builder put(String key, double number) {
         return putting(key, DittoCborSerializable.of(number));
     }

@@ -40,14 +40,14 @@ abstract class ValueFactories extends NullableAccessors {
         return DittoCborSerializable.of(Objects.requireNonNull(number, "number").toBigInteger());
     }
 
-    /** Returns a number. NaN and the infinities become null. */
+    /** Returns a number. No document can store NaN or an infinity. */
     public static DittoCborSerializable of(float number) {
         return Float.isFinite(number)
                 ? new DittoCborSerializable.FloatValue(new Value.Float(number))
                 : of((double) number);
     }
 
-    /** Returns a number. NaN and the infinities become null. */
+    /** Returns a number. No document can store NaN or an infinity. */
     public static DittoCborSerializable of(double number) {
         return DittoCborSerializable.wrap(PlainValues.unmapped(number, FieldPath.ROOT));
     }

@@ -69,6 +69,34 @@ class SubscriptionsAcceptanceTest {
     }
 
     @Test
+    void an_array_as_the_only_element_of_a_list_is_rejected() {
+        assertThatThrownBy(() -> ditto.getSync()
+                        .registerSubscription("SELECT * FROM cars WHERE _id IN (:ids)", Map.of("ids", List.of("a"))))
+                .hasMessageContaining("write IN :ids");
+    }
+
+    @Test
+    void orphans_are_deleted_only_once_all_parents_have_synced() throws Exception {
+        String orphans = "DELETE FROM photos p WHERE NOT EXISTS (SELECT 1 FROM jobs j WHERE j._id = p.job)";
+        sender.store.execute("INSERT INTO jobs DOCUMENTS ({'_id': 1}), ({'_id': 2})").close();
+        sender.store.execute("INSERT INTO photos DOCUMENTS ({'_id': 'live', 'job': 2}), ({'_id': 'lost', 'job': 9})").close();
+        ditto.sync.registerSubscription("SELECT * FROM jobs WHERE _id = 1");
+        ditto.sync.registerSubscription("SELECT * FROM photos");
+        Wait.until(() -> Peers.count(ditto, "photos") == 2 && Peers.count(ditto, "jobs") == 1);
+        assertThatThrownBy(() -> ditto.store.execute(orphans)).hasMessageContaining("may not hold all");
+
+        ditto.sync.stop();
+        ditto.sync.registerSubscription("SELECT * FROM jobs");
+        assertThatThrownBy(() -> ditto.store.execute(orphans)).hasMessageContaining("may not hold all");
+
+        ditto.sync.start();
+        Wait.until(() -> Peers.count(ditto, "jobs") == 2);
+        ditto.sync.stop();
+        ditto.store.execute(orphans).close();
+        assertThat(Peers.count(ditto, "photos WHERE _id = 'live'")).isEqualTo(Peers.count(ditto, "photos")).isEqualTo(1);
+    }
+
+    @Test
     void the_same_query_twice_is_two_subscriptions_that_live_on_their_own() throws Exception {
         DittoSyncSubscription one = ditto.getSync().registerSubscription("SELECT * FROM cars");
         DittoSyncSubscription two = ditto.getSync().registerSubscription("SELECT * FROM cars");

@@ -94,7 +94,6 @@ class ValuesAcceptanceTest extends OneInstance {
                     AT.plusNanos(1),
                     new Date(0));
             assertThat(value(sale)).isEqualTo(value(sale));
-            value(Map.of("notFinite", Double.NaN));
             DittoCborSerializable.fromJsonString("{\"parsedTotal\": 12345678901234567.89}");
             value(Map.of("lastField", new Date(0)));
             Wait.until(() -> lines.stream().anyMatch(line -> line.contains("lastField")));
@@ -102,9 +101,15 @@ class ValuesAcceptanceTest extends OneInstance {
             DittoLogger.unsetCustomLogCallback();
         }
         assertThat(lines).noneMatch(line -> line.contains("exactTotal"));
-        for (String field : List.of("d.roundedTotal", "d.soldAt", "d.paidAt", "d.notFinite", "parsedTotal")) {
+        for (String field : List.of("d.roundedTotal", "d.soldAt", "d.paidAt", "parsedTotal")) {
             assertThat(lines).filteredOn(line -> line.contains(field)).hasSize(1);
         }
+    }
+
+    @Test
+    void an_integer_beyond_64_bits_in_json_is_named() {
+        assertThatThrownBy(() -> DittoCborSerializable.fromJsonString("{\"iccid\": 89000000000000000123}"))
+                .hasMessageContaining("iccid");
     }
 
     @Test

@@ -158,7 +158,6 @@ class DittoCborSerializableTest {
         Map<String, Object> endless = new HashMap<>();
         endless.put("self", Collections.unmodifiableMap(endless));
         assertThatThrownBy(() -> DittoCborSerializable.of(endless)).isInstanceOf(IllegalArgumentException.class);
-        assertThat(new AbstractMap.SimpleEntry<>("nan", DittoCborSerializable.of(Double.NaN)).getValue())
-                .isEqualTo(DittoCborSerializable.nullValue());
+        assertThat(DittoCborSerializable.of(Double.NaN).asDouble()).isNaN();
     }
 }

@@ -328,10 +328,9 @@ class JacksonDifferentialTest {
 
     @Test
     void these_differences_from_jackson_are_deliberate() {
-        // Instants have a fixed width, a float keeps its exact value, and JSON has no NaN.
+        // Instants have a fixed width, and a float keeps its exact value.
         storedEverywhere(AT, "\"2026-03-15T10:30:45.000Z\"");
         storedEverywhere(0.1f, "0.10000000149011612");
-        storedEverywhere(Double.NaN, "null");
         // Jackson writes bytes in Base64.
         assertThat(DittoCborSerializable.from(new Box<>(new byte[] {1}))
                         .asDictionary()

@@ -58,6 +58,38 @@ public final class NearestName {
         return edits(shorten(word), shorten(nearest)) <= allowed ? nearest : "";
     }
 
+    /**
+     * Returns whether a name is evidently a slip of the pen for another: they differ in case, in underscores, or by one
+     * letter that is wrong, absent, added or swapped. Short and numbered names differ so on purpose.
+     */
+    public static boolean isSlip(String name, String other) {
+        String a = shorten(name).replace("_", "");
+        String b = shorten(other).replace("_", "");
+        if (a.equals(b)) {
+            return true;
+        }
+        if (Math.max(a.length(), b.length()) < CONTAINED_MIN || Math.abs(a.length() - b.length()) > 1) {
+            return false;
+        }
+        int first = 0;
+        while (first < a.length() && first < b.length() && a.charAt(first) == b.charAt(first)) {
+            first++;
+        }
+        if (isDigitAt(a, first) || isDigitAt(b, first)) {
+            return false;
+        }
+        boolean isSwap = a.length() == b.length()
+                && first + 1 < a.length()
+                && a.charAt(first) == b.charAt(first + 1)
+                && a.charAt(first + 1) == b.charAt(first)
+                && a.substring(first + 2).equals(b.substring(first + 2));
+        return isSwap || edits(a, b) == 1;
+    }
+
+    private static boolean isDigitAt(String name, int index) {
+        return index < name.length() && Character.isDigit(name.charAt(index));
+    }
+
     private static String shorten(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         return lower.length() <= 64 ? lower : lower.substring(0, 64);

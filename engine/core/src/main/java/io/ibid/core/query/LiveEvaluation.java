@@ -84,7 +84,6 @@ public final class LiveEvaluation implements AutoCloseable {
         lookups = Objects.requireNonNull(select.lookups());
         source = statement.restricted(snapshot, limits);
         scope = statement.scopeWithoutWarnings(select.arguments(), limits);
-        statement.warnAboutArguments(select.arguments(), scope);
         keyScope = scope.silent();
         subqueries = Subqueries.attach(statement.subqueries(), () -> source, scope, statement.text(), false);
         scope.subqueries = this::valueOf;

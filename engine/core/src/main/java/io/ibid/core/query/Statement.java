@@ -4,6 +4,8 @@ import static io.ibid.core.error.ErrorCode.QUERY_PARAMETER;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 import static io.ibid.core.error.ErrorCode.STORE_TRANSACTION_READ_ONLY;
 
+import io.ibid.core.query.execution.Storable;
+import io.ibid.core.query.preparation.ArrayArgument;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.access.Selection;
@@ -26,7 +28,6 @@ import io.ibid.core.query.execution.Schema;
 import io.ibid.core.query.execution.SchemaExecution;
 import io.ibid.core.query.execution.Settings;
 import io.ibid.core.query.execution.SettingsExecution;
-import io.ibid.core.query.execution.UnknownCollections;
 import io.ibid.core.query.explain.Profile;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.expression.Scope;
@@ -77,7 +78,7 @@ public final class Statement {
     private final List<Expression.Parameter> keys;
     private final List<PeerFunction> peerFunctions;
     private final Warnings warnings;
-    private final Map<String, String> arrayWarnings;
+    private final List<ArrayArgument> arrayArguments;
     private final List<String> collections;
     private final List<String> systemCollections;
     /** Null for a statement that may read and write everything. */
@@ -110,7 +111,7 @@ public final class Statement {
         keys = preparation.compiler().keys();
         peerFunctions = preparation.compiler().peerFunctions();
         warnings = preparation.warnings();
-        arrayWarnings = preparation.arrayWarnings();
+        arrayArguments = preparation.arrayArguments();
         collections = collections(program, subqueries, false);
         systemCollections = collections(program, subqueries, true);
         access = null;
@@ -134,7 +135,7 @@ public final class Statement {
         keys = prepared.keys;
         peerFunctions = prepared.peerFunctions;
         warnings = prepared.warnings;
-        arrayWarnings = prepared.arrayWarnings;
+        arrayArguments = prepared.arrayArguments;
         collections = prepared.collections;
         systemCollections = prepared.systemCollections;
         this.access = access;
@@ -392,9 +393,7 @@ public final class Statement {
         Execution execution = execution(arguments, scope, writable::source);
         try {
             checkAliases(writable::source, scope);
-            if (checksSubqueryCollections()) {
-                UnknownCollections.warnings(subqueries, writable.source()).forEach(scope.warnings()::add);
-            }
+            requireComparable(arguments);
             return switch (program) {
                 case Program.Insert insert -> execution.insert(insert, writable);
                 case Program.Update update -> execution.update(update, writable);
@@ -408,12 +407,14 @@ public final class Statement {
         }
     }
 
-    /** A schema checks the names itself, and a restricted caller must not learn which collections exist. */
-    private boolean checksSubqueryCollections() {
-        return !subqueries.isEmpty()
-                && (program instanceof Program.Update || (program instanceof Program.Remove remove && !remove.evict()))
-                && options.schema().collections().isEmpty()
-                && (access == null || access.readsEverything());
+    /** NaN is below every number, so {@code price > :limit} would select every document. */
+    private void requireComparable(Value.Struct arguments) {
+        if (program instanceof Program.Insert insert && insert.select() == null) {
+            return;
+        }
+        for (String name : parameters) {
+            Storable.requireNoNaN(arguments.get(name), name);
+        }
     }
 
     /** Runs ADVISE AND PROVISION. The new indexes can be used once they are built, which may be after this returns. */
@@ -459,7 +460,7 @@ public final class Statement {
     }
 
     /**
-     * Rejects arguments that are too large together, that lack a parameter, or in which a key is not a string.
+     * Rejects arguments that are too large together, that lack a parameter, or that have the wrong shape.
      *
      * @throws QueryException {@code query/parameter} or {@code query/evaluation}
      */
@@ -473,6 +474,9 @@ public final class Statement {
         }
         for (Expression.Parameter key : keys) {
             key.asKey(arguments, text);
+        }
+        for (ArrayArgument element : arrayArguments) {
+            element.check(arguments, text);
         }
     }
 
@@ -503,16 +507,7 @@ public final class Statement {
         if (!warnings.isEmpty()) {
             scope.warnings().addAll(warnings);
         }
-        warnAboutArguments(arguments, scope);
         return scope;
-    }
-
-    void warnAboutArguments(Value.Struct arguments, Scope scope) {
-        arrayWarnings.forEach((name, warning) -> {
-            if (arguments.get(name) instanceof Value.Array) {
-                scope.warnings().add(warning);
-            }
-        });
     }
 
     /** Returns the error for a caller that may not run this statement, or not in this context. */

@@ -106,6 +106,21 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
         return prepare(text, options, arguments, Parser.SHALLOW);
     }
 
+    /**
+     * As {@link #prepare}, for a subscription that is registered on this peer. It also rejects {@code IN (:array)}, which
+     * stored rules and the subscriptions of other peers may contain.
+     */
+    public static SubscriptionQuery ofApplication(String text, StatementOptions options, Value.Struct arguments) {
+        SubscriptionQuery query = prepare(text, options, arguments);
+        Preparation preparation = new Preparation(text, options.withSchema(DeclaredSchema.NONE));
+        Command.Select select = (Command.Select) Parser.parse(text);
+        if (select.where() != null) {
+            preparation.binder(List.of(query.term)).bind(select.where(), "WHERE");
+        }
+        preparation.arrayArguments().forEach(element -> element.check(arguments, text));
+        return query;
+    }
+
     private static SubscriptionQuery prepare(
             String text, StatementOptions options, Value.Struct arguments, int nestingMax) {
         return new Builder(text, options, arguments, nestingMax).query();

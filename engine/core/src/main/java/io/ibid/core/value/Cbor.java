@@ -64,8 +64,8 @@ public final class Cbor {
 
     /**
      * Decodes any well-formed CBOR. It accepts indefinite lengths, longer heads than needed, and keys in any order. Of
-     * equal keys the last wins, {@code undefined} becomes null, and an integer beyond 64 signed bits becomes a float.
-     * Tags, keys that are not strings, and other simple values are rejected.
+     * equal keys the last wins, and {@code undefined} becomes null. Integers beyond 64 signed bits, tags,
+     * keys that are not strings, and other simple values are rejected.
      */
     public static Value decodeAny(byte[] bytes) {
         return decodeAny(bytes, ParseBudget.unlimited());

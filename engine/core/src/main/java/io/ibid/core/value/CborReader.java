@@ -181,16 +181,7 @@ public final class CborReader {
         if (argument >= 0) {
             return Value.of(negative ? ~argument : argument);
         }
-        if (canonical) {
-            throw malformed("An integer beyond 64 bits");
-        }
-        return Value.of(negative ? -unsigned(argument + 1) : unsigned(argument));
-    }
-
-    /** Returns the nearest double to an unsigned number of 2^63 or more; 0 stands for 2^64. */
-    private static double unsigned(long number) {
-        // The lowest bit survives the halving as a sticky bit, which is all that rounding needs.
-        return number == 0 ? TWO_TO_64 : (double) ((number >>> 1) | (number & 1)) * 2;
+        throw malformed("An integer beyond 64 bits");
     }
 
     private Value simple(int initial) {

@@ -2,6 +2,9 @@ package io.ibid.core.value;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ibid.core.error.IbidException;
+import io.ibid.core.error.ErrorCode;
+import java.util.function.Predicate;
 import io.ibid.core.platform.DoubleText;
 import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,31 @@ public final class RoundedNumbers {
 
     /** Returns a warning for the first rounded number of valid JSON, with the last name before it, or else null. */
     public static @Nullable String warningFor(byte[] json) {
+        String subject = firstRounded(json, number -> true);
+        return subject == null ? null : warning(subject);
+    }
+
+    /**
+     * Checks the valid JSON of an application's values. An integer beyond 64 bits that a float holds exactly is no
+     * error, because JavaScript writes large floats so.
+     *
+     * @throws IbidException {@code query/arguments-invalid} if an integer would be rounded
+     */
+    public static void requireExactIntegers(byte[] json) {
+        String integer = firstRounded(json, RoundedNumbers::isInteger);
+        if (integer != null) {
+            throw new IbidException(
+                    ErrorCode.QUERY_ARGUMENTS_INVALID,
+                    "Invalid arguments: " + integer + " is an integer beyond 64 bits, which would be rounded; use a string");
+        }
+    }
+
+    private static boolean isInteger(String number) {
+        return number.indexOf('.') < 0 && number.indexOf('e') < 0 && number.indexOf('E') < 0;
+    }
+
+    /** Returns words that name the first rounded number of a kind, or null if there is none. */
+    private static @Nullable String firstRounded(byte[] json, Predicate<String> kind) {
         int textStart = 0;
         int textEnd = 0;
         int nameStart = 0;
@@ -49,9 +77,10 @@ public final class RoundedNumbers {
                     hasExponent |= json[at] == 'e' || json[at] == 'E';
                 }
                 boolean mayBeRounded = hasExponent || at - start > EXACT_CHARS_MAX;
-                if (mayBeRounded && isRounded(new String(json, start, at - start, UTF_8))) {
+                String number = mayBeRounded ? new String(json, start, at - start, UTF_8) : null;
+                if (number != null && kind.test(number) && isRounded(number)) {
                     String name = new String(json, nameStart, Math.min(nameEnd - nameStart, NAME_BYTES_SHOWN), UTF_8);
-                    return warning(name.isEmpty() ? "a number" : "a number in the field " + name);
+                    return name.isEmpty() ? "a number" : "a number in the field " + name;
                 }
             }
         }
@@ -72,8 +101,7 @@ public final class RoundedNumbers {
         }
         try {
             BigDecimal decimal = new BigDecimal(number);
-            boolean isInteger = number.indexOf('.') < 0 && number.indexOf('e') < 0 && number.indexOf('E') < 0;
-            return !(isInteger && decimal.unscaledValue().bitLength() < Long.SIZE) && !DoubleText.keepsDigits(decimal);
+            return !(isInteger(number) && decimal.unscaledValue().bitLength() < Long.SIZE) && !DoubleText.keepsDigits(decimal);
         } catch (NumberFormatException | ArithmeticException exponentBeyondAnInt) {
             return true;
         }

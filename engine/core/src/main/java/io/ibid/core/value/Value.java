@@ -49,8 +49,8 @@ public sealed interface Value {
     record Int(long value) implements Value {}
 
     /**
-     * A finite or non-finite double. NaN and the infinities exist only inside expressions; they are stored and printed
-     * as null.
+     * A finite or non-finite double. NaN and the infinities exist only inside expressions; they cannot be
+     * stored, and are printed as null.
      */
     record Float(double value) implements Value {}
 

@@ -70,7 +70,7 @@ class ConditionCases extends ExpressionCases {
             "'x'",
             ":list",
             "(:one, :x, :none)",
-            "(:list)",
+            "(:list, :list)",
             ":ids");
 
     /** The paths that the condition tests. Ordering by them makes a more useful case. */

@@ -52,15 +52,26 @@ class ConstantKeyTest {
                 "SELECT ARRAY_AGG(n ORDER BY 1) FROM t",
                 "SELECT (SELECT i.n FROM t i ORDER BY o.n LIMIT 1) FROM t o",
                 "SELECT COUNT(*) FROM t GROUP BY 1",
-                "SELECT COUNT(*) FROM t GROUP BY 'grp'",
-                "UPDATE t SET n = 0 ORDER BY :column LIMIT 1",
-                "DELETE FROM t ORDER BY 1 LIMIT 1"
+                "SELECT COUNT(*) FROM t GROUP BY 'grp'"
             })
     void any_other_constant_warns(String statement) {
         assertThat(dql.warnings(statement, ARGUMENTS))
                 .singleElement()
                 .asString()
                 .contains("constant", "write ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "UPDATE t SET n = 0 ORDER BY :column LIMIT 1",
+                "DELETE FROM t ORDER BY 1 LIMIT 1",
+                "EVICT FROM t ORDER BY \"n\" LIMIT 1",
+                "DELETE FROM t WHERE _id NOT IN (SELECT _id FROM t ORDER BY 'n' LIMIT 1)",
+                "INSERT INTO u SELECT * FROM t ORDER BY :column LIMIT 1"
+            })
+    void a_constant_fails_a_mutation(String statement) {
+        assertThat(dql.error(statement, ARGUMENTS)).contains("query/invalid", "constant", "write ");
     }
 
     @Test

@@ -255,7 +255,11 @@ class ExpressionCases extends Dice {
         String in = maybe(3) ? "NOT" + GAP + "IN" : "IN";
         return switch (below(3)) {
             case 0 -> join(x, in, operand('A', depth - 1));
-            case 1 -> join(x, in, "(", operand(anyKind(), depth - 1), ")");
+            case 1 -> {
+                // An array argument must not be the only element.
+                String element = operand(anyKind(), depth - 1);
+                yield join(x, in, "(", element, element.contains(":") ? ", 0" : "", ")");
+            }
             default -> join(x, in, "(", operand(anyKind(), 0), ",", operand('N', 0), ",", operand('T', 0), ")");
         };
     }

@@ -183,8 +183,8 @@ class ExpressionTest {
         Table.check("""
                 'a' IN :arr => true
                 'c' IN :arr => false
-                'a' IN (:arr) => false
-                :arr IN (:arr) => true
+                'a' IN (:arr, 0) => false
+                :arr IN (:arr, 0) => true
                 1 IN (2, 1.0) => true
                 1 IN (2, null) => null
                 1 IN (1, null) => true

@@ -88,8 +88,8 @@ class ForgottenAliasTest {
             EXISTS (SELECT 1 FROM users WHERE _id = r.owner AND name IS NOT MISSING)     | 1
             EXISTS (SELECT 1 FROM users WHERE _id IN r.members AND deleted IS MISSING)   | 1
             EXISTS (SELECT 1 FROM users WHERE address.name IS NOT MISSING)               | 2
-            NOT EXISTS (SELECT 1 FROM nothing WHERE owner = r.owner)                     | 2
-            owner NOT IN (SELECT owner FROM nothing)                                     | 2
+            NOT EXISTS (SELECT 1 FROM COLLECTION none (a REGISTER) WHERE owner = r.owner) | 2
+            owner NOT IN (SELECT owner FROM COLLECTION none (a REGISTER))                | 2
             _id IN (SELECT _id FROM rooms WHERE owner > name)                            | 1
             val = (SELECT COUNT(*) FROM rooms WHERE owner > name)                        | 1
             EXISTS (SELECT 1 FROM users u WHERE u.val IS MISSING)                        | 2

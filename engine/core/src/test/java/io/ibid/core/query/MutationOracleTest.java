@@ -2,6 +2,7 @@ package io.ibid.core.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.regex.Pattern;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Row;
@@ -41,10 +42,16 @@ public class MutationOracleTest {
     private static final int STATEMENTS_PER_STORE = 20;
     private static final int LEAST = Boolean.getBoolean("ibid.long") ? 100 : 3;
 
+    /** The mistakes that the reference does not look for. {@link MistakenMutationTest} has their rules. */
+    static final Pattern MISTAKE = Pattern.compile("a missing field is not NULL|so this list excludes nothing"
+            + "|would remove (an element of|\\S*[.\\[])|because an operand is NULL"
+            + "|the field of that name holds no string|key of an object must be a string");
+
     private final Coverage coverage = new Coverage();
     private int changed;
     private int refused;
     private int undecided;
+    private int mistaken;
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.HOURS)
@@ -55,6 +62,7 @@ public class MutationOracleTest {
         assertThat(changed).isGreaterThan(STORES * STATEMENTS_PER_STORE / 3);
         assertThat(refused).isBetween(STORES, STORES * STATEMENTS_PER_STORE / 3);
         assertThat(undecided).isLessThanOrEqualTo(STORES / 1_000);
+        assertThat(mistaken).isLessThan(STORES * STATEMENTS_PER_STORE / 25);
         coverage.requireEach(required(), LEAST);
     }
 
@@ -168,6 +176,10 @@ public class MutationOracleTest {
                     .as("%s refused by the reference: %s", place, naive.getMessage())
                     .isNotNull();
             refused++;
+            return before;
+        }
+        if (refusal != null && MISTAKE.matcher(refusal.getMessage()).find()) {
+            mistaken++;
             return before;
         }
         assertThat(refusal).as(place).isNull();

@@ -108,22 +108,23 @@ class MutationTest {
     }
 
     @Test
-    void numbers_that_json_lacks_are_stored_as_null() {
-        dql.run("INSERT INTO c DOCUMENTS ({'_id':'1','a':[1e308 * 10, 1], 'b': {'c': -1e308 * 10}})");
-        assertThat(dql.run("SELECT * FROM c")).isEqualTo("{\"_id\":\"1\",\"a\":[null,1],\"b\":{\"c\":null}}");
+    void a_number_that_is_not_finite_is_rejected_by_name() {
+        assertThat(dql.error("INSERT INTO c DOCUMENTS ({'_id':'1','a':1.5,'b':{'c':[1, 1e308 * 10]}})"))
+                .startsWith("query/arguments-invalid The field `b.c` cannot be stored");
+        assertThat(dql.error("UPDATE cars SET b.d = -1e308 * 10")).contains("`b.d` cannot be stored");
     }
 
     @Test
-    void a_number_that_is_stored_as_null_is_named() {
-        assertThat(dql.warnings("INSERT INTO c DOCUMENTS ({'_id':'1','a':1.5,'b':{'c':[1, 1e308 * 10]}})", "{}"))
-                .containsExactly("NaN or an infinity in the field b.c is stored as null");
-        assertThat(dql.warnings("UPDATE c SET b.d = -1e308 * 10", "{}"))
-                .containsExactly("NaN or an infinity in the field b.d is stored as null");
+    void an_integer_literal_beyond_64_bits_is_rejected() {
+        for (String number : List.of("-9223372036854775809", "0xFFFFFFFFFFFFFFFF", "100000000000000000000")) {
+            assertThat(dql.error("UPDATE cars SET n = " + number)).contains("beyond 64 bits");
+            assertThat(dql.error("INSERT INTO c DOCUMENTS ({'n': [" + number + "]})")).contains("beyond 64 bits");
+        }
     }
 
     @Test
     void the_first_rounded_literal_is_named() {
-        for (String number : List.of("12345678901234567.89", "-9223372036854775809", "0xFFFFFFFFFFFFFFFF", "1e-400")) {
+        for (String number : List.of("12345678901234567.89", "1e-400")) {
             assertThat(dql.warnings("UPDATE cars SET n = [" + number + ", 0.12345678901234567891]", "{}"))
                     .containsExactly("the number " + number
                             + " has more digits than a float holds, and is rounded; round it, or use a string");
@@ -209,10 +210,13 @@ class MutationTest {
     }
 
     @Test
-    void set_to_missing_removes_and_warns() {
-        assertThat(dql.warnings("UPDATE cars SET color = nothing", "{}"))
-                .containsExactly("SET color to MISSING removed the field 3 times");
+    void set_to_the_literal_missing_removes() {
+        assertThat(dql.warnings("UPDATE cars SET color = MISSING", "{}")).isEmpty();
         assertThat(document("2")).isEqualTo("{\"_id\":\"2\",\"n\":2}");
+    }
+
+    @Test
+    void an_empty_object_warns() {
         assertThat(dql.warnings("UPDATE cars SET o = {}", "{}"))
                 .containsExactly("SET o = {} leaves a MAP as it is; UNSET removes its fields");
     }

@@ -47,10 +47,13 @@ record NaiveFields(List<FieldDefinition> definitions, boolean strict, long time)
         return child;
     }
 
-    /** Not-a-number and the infinities are stored as null. */
+    /** Not-a-number and the infinities are rejected. */
     static Value storable(Value value) {
         return switch (value) {
-            case Value.Float(double number) -> Double.isFinite(number) ? value : Value.NULL;
+            case Value.Float(double number) -> {
+                require(Double.isFinite(number), "finite");
+                yield value;
+            }
             case Value.Array(List<Value> elements) ->
                 new Value.Array(elements.stream().map(NaiveFields::storable).toList());
             case Value.Struct struct -> {

@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Command.Assignment;
@@ -244,17 +245,25 @@ final class NaiveStore {
             }
             return;
         }
-        fields.requireMaps(path);
+        if (!(assignment instanceof Assignment.Set)) {
+            fields.requireMaps(path);
+        }
         switch (assignment) {
             case Assignment.Set set -> {
                 Value value = NaiveFields.storable(before.evaluate(set.value()));
+                Value stored = shown.visible(fields.definitions(), fields.strict());
+                for (String name : path) {
+                    stored = stored instanceof Value.Struct object ? object.get(name) : Value.MISSING;
+                }
+                boolean isLiteral = set.value() instanceof Expression.Literal;
+                if (value.equals(Value.MISSING) && stored.equals(Value.MISSING) && !isLiteral) {
+                    return;
+                }
+                fields.requireMaps(path);
                 if (value.equals(Value.MISSING)) {
+                    NaiveFields.require(Trees.any(set.value(), NaiveStore::spellsMissing), "no removal");
                     unset(document, path, fields);
                 } else if (isArgument(set.value())) {
-                    Value stored = shown.visible(fields.definitions(), fields.strict());
-                    for (String name : path) {
-                        stored = stored instanceof Value.Struct object ? object.get(name) : Value.MISSING;
-                    }
                     fields.assign(document, path, withStoredFloats(value, stored));
                 } else {
                     fields.assign(document, path, value);
@@ -282,6 +291,11 @@ final class NaiveStore {
             case Assignment.Default reset -> reset(document, shown, path, fields);
             case Assignment.Nested nested -> throw new AssertionError(nested);
         }
+    }
+
+    private static boolean spellsMissing(Expression node) {
+        return (node instanceof Expression.Literal literal && literal.value().equals(Value.MISSING))
+                || (node instanceof Expression.Call call && call.name().equalsIgnoreCase("missingif"));
     }
 
     private static boolean isArgument(Expression value) {

@@ -165,10 +165,8 @@ class SelectTest {
         ids("SELECT * FROM cars c USE IDS '3', '1' WHERE c.year = 2010", "3");
         assertThat(dql.run("SELECT _id FROM cars USE IDS LIST :ids", "{\"ids\":[\"2\",\"4\"]}"))
                 .isEqualTo("{\"_id\":\"2\"}\n{\"_id\":\"4\"}");
-        assertThat(dql.run("SELECT _id FROM cars USE IDS :ids", "{\"ids\":[\"2\",\"4\"]}"))
-                .isEmpty();
-        assertThat(dql.warnings("SELECT _id FROM cars USE IDS :ids", "{\"ids\":[\"2\"]}"))
-                .containsExactly("USE IDS :ids treats the array as one id; write USE IDS LIST :ids");
+        assertThat(dql.error("SELECT _id FROM cars USE IDS :ids", "{\"ids\":[\"2\"]}"))
+                .contains("write USE IDS LIST :ids");
         assertThat(dql.warnings("SELECT * FROM cars USE IDS 1.5", "{}"))
                 .containsExactly("USE IDS skipped a value that is not a valid document id once");
         check("SELECT * FROM system:dual USE IDS 'dual'", "{\"_id\":\"dual\"}");
@@ -338,8 +336,6 @@ class SelectTest {
 
     @Test
     void probable_mistakes_are_warned_about() {
-        assertThat(dql.warnings("SELECT * FROM cars WHERE color IN (:p)", "{\"p\":[\"red\"]}"))
-                .containsExactly("IN (:p) is a list whose only element is the array; write IN :p");
         assertThat(dql.warnings("SELECT * FROM cars WHERE color IN (:p)", "{\"p\":\"red\"}"))
                 .isEmpty();
         assertThat(dql.warnings("SELECT * FROM cars WHERE type(year) = 'number'", "{}"))

@@ -79,6 +79,9 @@ class SubqueryOracleTest {
         try {
             actual = run(database, statement, access);
         } catch (QueryException refusal) {
+            if (!statement.equals(query) && MutationOracleTest.MISTAKE.matcher(refusal.getMessage()).find()) {
+                return;
+            }
             Matcher reason = FORGOTTEN_ALIAS.matcher(refusal.getMessage());
             if (statement.equals(query) || !reason.lookingAt()) {
                 throw refusal;

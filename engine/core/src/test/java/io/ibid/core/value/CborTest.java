@@ -53,13 +53,12 @@ class CborTest {
     }
 
     @Test
-    void integers_beyond_64_bits_are_floats_where_users_send_them() {
-        onlyAny("1bffffffffffffffff", Value.of(0x1p64));
-        onlyAny("3bffffffffffffffff", Value.of(-0x1p64));
-        onlyAny("1b8000000000000000", Value.of(0x1p63));
-        onlyAny("3b8000000000000000", Value.of(-0x1p63));
-        onlyAny("1b8000000000000401", Value.of(0x1p63 + 2048));
-        onlyAny("1b8000000000000400", Value.of(0x1p63));
+    void integers_beyond_64_bits_are_rejected() {
+        for (String hex : List.of("1bffffffffffffffff", "3bffffffffffffffff", "1b8000000000000000", "3b8000000000000000")) {
+            assertThatThrownBy(() -> Cbor.decodeAny(HexFormat.of().parseHex(hex)))
+                    .isInstanceOf(MalformedException.class)
+                    .hasMessageContaining("beyond 64 bits");
+        }
     }
 
     @Test

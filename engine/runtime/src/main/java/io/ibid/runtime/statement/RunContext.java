@@ -108,6 +108,22 @@ final class RunContext implements PeerContext {
     }
 
     @Override
+    public boolean subscribesTo(String collection) {
+        return !database.sync().subscriptions().admitted(collection).isEmpty();
+    }
+
+    /** A collection that does not sync, such as one of a server without an upstream, is whole by definition. */
+    @Override
+    public boolean holdsAll(String collection) {
+        return isLocal(collection)
+                || !database.sync().deliveries().isExpected(collection)
+                || (permissions.mayReadAll(collection)
+                        && database.sync().subscriptions().admitted(collection).stream()
+                                .anyMatch(query -> query.isUnfiltered()
+                                        && database.sync().status().hasBackfilled(query)));
+    }
+
+    @Override
     public boolean isApplication() {
         return how.caller() == Caller.SDK;
     }

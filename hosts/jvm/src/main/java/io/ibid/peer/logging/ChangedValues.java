@@ -37,10 +37,11 @@ public final class ChangedValues {
         return WARNED.add(topic);
     }
 
-    /** Logs the first number of valid JSON that parsing rounds, once for each name of a field. */
-    public static void warnIfRounded(byte[] json) {
+    /** Logs the first number of valid JSON that parsing rounds, once for each name of a field. Fails for an integer. */
+    public static void checkNumbers(byte[] json) {
         String warning = RoundedNumbers.warningFor(json);
         if (warning != null) {
+            RoundedNumbers.requireExactIntegers(json);
             warnOnce(warning, warning);
         }
     }

@@ -46,7 +46,7 @@ final class ValueCalls {
     private static Value parse(String json) {
         try {
             Value value = Json.parse(json);
-            ChangedValues.warnIfRounded(json.getBytes(StandardCharsets.UTF_8));
+            ChangedValues.checkNumbers(json.getBytes(StandardCharsets.UTF_8));
             return value;
         } catch (MalformedException e) {
             throw new IbidException(ErrorCode.INVALID_JSON, String.valueOf(e.getMessage()), e);

@@ -78,7 +78,7 @@ public final class PlainValues {
     /** Parses an application's JSON, and logs a warning if a number is rounded. */
     public static Value parseJson(String json) {
         Value value = Json.parse(json);
-        ChangedValues.warnIfRounded(json.getBytes(StandardCharsets.UTF_8));
+        ChangedValues.checkNumbers(json.getBytes(StandardCharsets.UTF_8));
         return value;
     }
 
@@ -168,8 +168,8 @@ public final class PlainValues {
             case Integer number -> Value.of(number.longValue());
             case Short number -> Value.of(number.longValue());
             case Byte number -> Value.of(number.longValue());
-            case Double number -> real(number, path);
-            case Float number -> real(number.doubleValue(), path);
+            case Double number -> Value.of(number.doubleValue());
+            case Float number -> Value.of(number.doubleValue());
             case String text -> Value.of(text);
             case Character character -> Value.of(character.toString());
             case byte[] bytes -> new Value.Binary(bytes.clone());
@@ -211,20 +211,12 @@ public final class PlainValues {
             if (!DoubleText.keepsDigits(decimal)) {
                 path.warnOnce(RoundedNumbers.warning("a decimal"));
             }
-            return real(decimal.doubleValue(), path);
+            return Value.of(decimal.doubleValue());
         }
         if (decimal.unscaledValue().bitLength() < Long.SIZE) {
             return Value.of(decimal.longValue());
         }
         throw path.invalid("integers beyond 64 bits cannot be stored in documents");
-    }
-
-    private static Value real(double number, FieldPath path) {
-        if (Double.isFinite(number)) {
-            return Value.of(number);
-        }
-        path.warnOnce("NaN or an infinity becomes null");
-        return Value.NULL;
     }
 
     private static Value.Struct struct(Map<?, ?> map, FieldPath path, Children children) {

@@ -55,7 +55,7 @@ public final class LegacyHandler {
         requests.serve(exchange, false, (body, job) -> {
             try (ParsedBody parsed = job.parse(body)) {
                 if (job.bodyFormat().equals(Format.JSON)) {
-                    ChangedValues.warnIfRounded(body); // these responses have no field for warnings
+                    ChangedValues.checkNumbers(body); // these responses have no field for warnings
                 }
                 return route.apply(LegacyFields.ofBody(parsed.value()), job);
             } catch (Throwable e) { // the pool's thread must survive

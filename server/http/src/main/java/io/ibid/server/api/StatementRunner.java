@@ -31,7 +31,7 @@ final class StatementRunner {
         try {
             job.principal().requireValid();
             try (ParsedBody parsed = job.parse(body)) {
-                return run(ExecuteRequest.of(parsed.value()), warningsOf(body, job), job, audit);
+                return run(ExecuteRequest.of(parsed.value()), checkNumbers(body, job), job, audit);
             }
         } catch (RuntimeException | StackOverflowError e) {
             return ApiResponse.failed(QueryType.UNKNOWN, Failure.of(e, job.deadline()));
@@ -42,7 +42,7 @@ final class StatementRunner {
     ApiResponse run(ExecuteRequest request, byte[] body, Job job, StatementAudit audit) {
         try {
             job.principal().requireValid();
-            return run(request, warningsOf(body, job), job, audit);
+            return run(request, checkNumbers(body, job), job, audit);
         } catch (RuntimeException | StackOverflowError e) {
             return ApiResponse.failed(QueryType.UNKNOWN, Failure.of(e, job.deadline()));
         }
@@ -52,6 +52,15 @@ final class StatementRunner {
     static List<Warning> warningsOf(byte[] body, Job job) {
         String rounded = job.bodyFormat().equals(Format.JSON) ? RoundedNumbers.warningFor(body) : null;
         return rounded == null ? List.of() : List.of(new Warning(null, rounded));
+    }
+
+    /** As {@link #warningsOf}, but fails if an integer was rounded, because the statement may store it. */
+    private static List<Warning> checkNumbers(byte[] body, Job job) {
+        List<Warning> warnings = warningsOf(body, job);
+        if (!warnings.isEmpty()) {
+            RoundedNumbers.requireExactIntegers(body);
+        }
+        return warnings;
     }
 
     private ApiResponse run(ExecuteRequest request, List<Warning> ofBody, Job job, StatementAudit audit) {

@@ -18,6 +18,16 @@ public interface PeerContext {
         return false;
     }
 
+    /** Returns whether this peer has a subscription on the collection. */
+    default boolean subscribesTo(String collection) {
+        return false;
+    }
+
+    /** Returns whether this peer holds the whole collection, so that a document which it lacks does not exist. */
+    default boolean holdsAll(String collection) {
+        return true;
+    }
+
     /** Returns whether the caller is the application itself, and neither a remote peer nor an HTTP client. */
     default boolean isApplication() {
         return false;

@@ -47,6 +47,11 @@ public record RestrictedSource(Source source, DocumentAccess access, WorkLimits 
     }
 
     @Override
+    public boolean readsAll(String collection) {
+        return access.mayReadAll(collection);
+    }
+
+    @Override
     public long count(String collection) {
         if (access.mayReadAll(collection)) {
             return source.count(collection);

@@ -29,6 +29,11 @@ public interface Source {
     /** Returns the number of rows that {@link #scan} would return, without reading them if the store can avoid that. */
     long count(String collection);
 
+    /** Returns whether the caller's rights hide no document of the collection. */
+    default boolean readsAll(String collection) {
+        return true;
+    }
+
     /** Returns how many of the rows that {@link #count} counts have a {@link Row#violation}. */
     default long countIncomplete(String collection, Typing typing, WorkLimits limits) {
         Predicate<Row> incomplete = row -> {

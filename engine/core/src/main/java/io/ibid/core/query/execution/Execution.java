@@ -43,6 +43,7 @@ public final class Execution {
     final Profiler profiler;
     private final @Nullable Profile profile;
     private final Subqueries subqueries;
+    private final Supplier<Source> readable;
     private @Nullable Plan plan;
     private long planNs;
     private boolean keepsIncomplete;
@@ -64,6 +65,7 @@ public final class Execution {
         this.scope = scope;
         this.kind = kind;
         this.profile = profile;
+        this.readable = source;
         this.profiler = new Profiler(profile == null ? null : scope.limits);
         this.subqueries = Subqueries.attach(subqueries, source, scope, text, profile != null);
     }
@@ -112,7 +114,8 @@ public final class Execution {
         if (keepsIncomplete || program instanceof Program.Update || program instanceof Program.Remove) {
             cursors.keepIncomplete();
         }
-        return cursors.open(selection, chosen);
+        Cursor rows = cursors.open(selection, chosen);
+        return program.risks().isEmpty() ? rows : new SelectionCheck(rows, this, program, readable.get());
     }
 
     /** Prepares a mutation's writes, so that its subqueries see the state before the statement. */

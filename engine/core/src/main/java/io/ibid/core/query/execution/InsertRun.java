@@ -37,6 +37,7 @@ final class InsertRun {
     private final Target target;
     private final MutationOutcome outcome;
     private final DistinctIds seen;
+    private final LostValues losses;
 
     InsertRun(Execution execution, Program.Insert insert, Target target) {
         this.execution = execution;
@@ -45,6 +46,7 @@ final class InsertRun {
         this.target = target;
         this.outcome = new MutationOutcome(execution, insert, insert.returning(), target);
         this.seen = new DistinctIds(scope);
+        this.losses = new LostValues(insert.typing(), scope);
     }
 
     Result run() {
@@ -56,7 +58,11 @@ final class InsertRun {
             addSelected(insert.select().selection(), writes);
         }
         for (Compiled document : insert.documents()) {
+            losses.beginValue();
             Value value = document.evaluate(scope);
+            if (losses.hasOmissions() && !LostValues.asksForRemoval(document.expression())) {
+                requireNothingLost(value, document.at());
+            }
             writes.submit(() -> addAll(value, document.at()), () -> Sizes.of(value));
         }
         writes.flush();
@@ -95,10 +101,33 @@ final class InsertRun {
                     throw new AssertionError("a plan without a projection");
                 }
                 Value document = row.value();
+                if (losses.hasOmissions()) {
+                    requireNothingLost(document, insert.target().at());
+                    losses.beginValue();
+                }
                 writes.submit(() -> add(document, insert.target().at()), () -> Sizes.of(document));
             }
         }
         writes.flush();
+    }
+
+    /** Checks a computed document, or each element of an array, if it is going to update a stored one. */
+    private void requireNothingLost(Value value, int at) {
+        if (insert.policy() != Target.Conflict.UPDATE && insert.policy() != Target.Conflict.UPDATE_LOCAL_DIFF) {
+            return;
+        }
+        Term into = insert.target();
+        try {
+            for (Value element : value instanceof Value.Array(List<Value> all) ? all : List.of(value)) {
+                if (element instanceof Value.Struct document && !(document.get("_id") instanceof Value.Missing)) {
+                    losses.checkUpsert(
+                            document,
+                            target.source().find(into.collection(), DocumentId.of(document.get("_id")), into.typing()));
+                }
+            }
+        } catch (IbidException failure) {
+            throw execution.placed(failure, at);
+        }
     }
 
     /** Inserts a document, or each element of an array. */
@@ -119,7 +148,7 @@ final class InsertRun {
     private void add(Value value, int at) {
         scope.limits.check();
         try {
-            if (!(Storable.of(value, null, scope.warnings()) instanceof Value.Struct document)) {
+            if (!(Storable.of(value, null) instanceof Value.Struct document)) {
                 throw new IbidException(
                         QUERY_EVALUATION, "Expected an object or an array of objects, found " + shown(value));
             }

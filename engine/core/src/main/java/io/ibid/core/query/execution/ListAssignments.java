@@ -102,7 +102,7 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
         if (isAbsent(value)) {
             throw notAnArray(path, value);
         }
-        return new Modification.Set(path, Storable.of(value, path, scope.warnings()), false, notes.intent());
+        return new Modification.Set(path, Storable.of(value, path), false, notes.intent());
     }
 
     /**
@@ -123,7 +123,7 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
             return null;
         }
         Modification append =
-                new Modification.Set(path, Storable.of(elements, path, scope.warnings()), false, ListIntent.APPEND);
+                new Modification.Set(path, Storable.of(elements, path), false, ListIntent.APPEND);
         List<String> violations = new ArrayList<>();
         WriteCheck check = update.check();
         if (check != null) {

@@ -2,56 +2,64 @@ package io.ibid.core.query.execution;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.query.expression.Warnings;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.DoublePredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Prepares computed values for storing: NaN and the infinities become null, and too deep a nesting is rejected. */
-final class Storable {
+/** Rejects the values that a document cannot hold: NaN, the infinities, and too deep a nesting. */
+public final class Storable {
 
     private Storable() {}
 
     /**
-     * Returns the value as a document may hold it, and warns of the first number that becomes null.
+     * Returns the value, if a document may hold it.
      *
      * @param path where the value is stored, or null for a whole document
      */
-    static Value of(Value value, @Nullable Path path, Warnings warnings) {
-        Value storable = of(value, path == null ? 0 : path.depth());
-        if (storable != value) {
-            String field = fieldNotFinite(value, path == null ? "" : path.toString());
-            warnings.add("NaN or an infinity in the field " + field + " is stored as null");
+    static Value of(Value value, @Nullable Path path) {
+        String below = find(value, path == null ? 0 : path.depth(), number -> !Double.isFinite(number));
+        if (below != null) {
+            String field = path == null ? below.replaceFirst("^\\.", "") : path + below;
+            throw new IbidException(
+                    ErrorCode.QUERY_ARGUMENTS_INVALID,
+                    "The field `" + field + "` cannot be stored: it is NaN or an infinity. Pass null or a string");
         }
-        return storable;
+        return value;
     }
 
-    /** Returns the path of the first number that is not finite, without indexes, or null if there is none. */
-    private static @Nullable String fieldNotFinite(Value value, String path) {
-        String found = value instanceof Value.Float(double number) && !Double.isFinite(number) ? path : null;
+    /** Fails if an argument holds NaN. */
+    public static void requireNoNaN(Value argument, String name) {
+        String below = find(argument, 0, Double::isNaN);
+        if (below != null) {
+            throw new IbidException(
+                    ErrorCode.QUERY_ARGUMENTS_INVALID,
+                    "The argument `" + name + below + "` is NaN, which a mutation can neither store nor compare");
+        }
+    }
+
+    /** Returns the path of the first unfit number below the value, without indexes, or null if there is none. */
+    private static @Nullable String find(Value value, int depth, DoublePredicate isUnfit) {
         if (value instanceof Value.Array(List<Value> elements)) {
-            for (int i = 0; found == null && i < elements.size(); i++) {
-                found = fieldNotFinite(elements.get(i), path);
+            int inner = enter(depth);
+            for (int i = 0; i < elements.size(); i++) {
+                String below = find(elements.get(i), inner, isUnfit);
+                if (below != null) {
+                    return below;
+                }
             }
         } else if (value instanceof Value.Struct struct) {
-            for (int i = 0; found == null && i < struct.size(); i++) {
-                found = fieldNotFinite(struct.value(i), path.isEmpty() ? struct.name(i) : path + "." + struct.name(i));
+            int inner = enter(depth);
+            for (int i = 0; i < struct.size(); i++) {
+                String below = find(struct.value(i), inner, isUnfit);
+                if (below != null) {
+                    return "." + struct.name(i) + below;
+                }
             }
         }
-        return found;
-    }
-
-    /** Returns the same instance if nothing has to change. */
-    private static Value of(Value value, int depth) {
-        return switch (value) {
-            case Value.Float number -> Double.isFinite(number.value()) ? number : Value.NULL;
-            case Value.Array array -> array(array, enter(depth));
-            case Value.Struct struct -> struct(struct, enter(depth));
-            default -> value;
-        };
+        return value instanceof Value.Float(double number) && isUnfit.test(number) ? "" : null;
     }
 
     private static int enter(int depth) {
@@ -62,39 +70,5 @@ final class Storable {
                             + " levels");
         }
         return depth + 1;
-    }
-
-    private static Value array(Value.Array array, int depth) {
-        List<Value> elements = array.elements();
-        List<Value> changed = null;
-        for (int i = 0; i < elements.size(); i++) {
-            Value before = elements.get(i);
-            Value after = of(before, depth);
-            if (changed == null && after != before) {
-                changed = new ArrayList<>(elements.subList(0, i));
-            }
-            if (changed != null) {
-                changed.add(after);
-            }
-        }
-        return changed == null ? array : new Value.Array(changed);
-    }
-
-    private static Value struct(Value.Struct struct, int depth) {
-        Value.Struct.Builder changed = null;
-        for (int i = 0; i < struct.size(); i++) {
-            Value before = struct.value(i);
-            Value after = of(before, depth);
-            if (changed == null && after != before) {
-                changed = Value.Struct.builder();
-                for (int j = 0; j < i; j++) {
-                    changed.put(struct.name(j), struct.value(j));
-                }
-            }
-            if (changed != null) {
-                changed.put(struct.name(i), after);
-            }
-        }
-        return changed == null ? struct : changed.build();
     }
 }

@@ -3,6 +3,7 @@ package io.ibid.core.query.execution;
 import static io.ibid.core.query.preparation.WriteCheck.shown;
 
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.list.ListIntent;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.cursor.Cursor;
 import io.ibid.core.query.data.Modification;
@@ -43,6 +44,7 @@ final class UpdateRun {
     private final ListAssignments lists;
     private final ElementNotes notesOutsideLists = new ElementNotes(null);
     private final CounterAssignments counters;
+    private final LostValues losses;
 
     UpdateRun(Execution execution, Program.Update update, Target target) {
         this.execution = execution;
@@ -51,6 +53,7 @@ final class UpdateRun {
         this.target = target;
         this.outcome = new MutationOutcome(execution, update, update.returning(), target);
         this.source = target.source();
+        this.losses = new LostValues(update.typing(), scope);
         this.lists = new ListAssignments(update, source, scope);
         this.counters = new CounterAssignments(update.typing(), execution.arguments, scope);
     }
@@ -124,6 +127,7 @@ final class UpdateRun {
             Path path = pathOf(change);
             Compiled operand = change.operand();
             Modification modification;
+            losses.beginValue();
             if (operand == null
                     || change.kind() != Program.ChangeKind.SET
                     || operand.expression() instanceof Expression.Literal) {
@@ -145,6 +149,7 @@ final class UpdateRun {
                     scope.warnings().count("SET " + path + " to MISSING changed nothing");
                     continue;
                 }
+                requireNothingLost(row, path, operand, value);
                 modification = modification(change, path, value);
             }
             if (modification instanceof Modification.Set set) {
@@ -192,7 +197,7 @@ final class UpdateRun {
     }
 
     private Value.Struct copy(Compiled operand) {
-        Value value = Storable.of(operand.evaluate(scope), null, scope.warnings());
+        Value value = Storable.of(operand.evaluate(scope), null);
         if (value instanceof Value.Struct copy) {
             return copy;
         }
@@ -201,18 +206,30 @@ final class UpdateRun {
 
     private @Nullable Modification computedList(Path path, Compiled operand, Row row) {
         try {
-            return lists.toList(path, operand, row);
+            Modification modification = lists.toList(path, operand, row);
+            if (modification instanceof Modification.Set set && !ListIntent.APPEND.equals(set.intent())) {
+                losses.checkAssignment(path, operand.expression(), set.value(), () -> whole(row));
+            }
+            return modification;
+        } catch (IbidException failure) {
+            throw execution.placed(failure, operand.at());
+        }
+    }
+
+    private void requireNothingLost(Row row, Path path, Compiled operand, Value value) {
+        try {
+            losses.checkAssignment(path, operand.expression(), value, () -> whole(row));
         } catch (IbidException failure) {
             throw execution.placed(failure, operand.at());
         }
     }
 
     /**
-     * Returns whether a declared field is MISSING before and after. Its declaration may hide a value, which
+     * Returns whether a field is MISSING before and after. A declaration or strict mode may hide a value, which
      * {@code SET n = n + 1} must not remove.
      */
     private boolean staysMissing(DocumentId id, Path path, Value computed) {
-        if (!(computed instanceof Value.Missing) || update.typing().shapeAt(path) == null) {
+        if (!(computed instanceof Value.Missing)) {
             return false;
         }
         Row whole = find(id);
@@ -225,12 +242,11 @@ final class UpdateRun {
         return switch (change.kind()) {
             case SET -> {
                 if (value instanceof Value.Missing) {
-                    scope.warnings().count("SET " + path + " to MISSING removed the field");
                     yield new Modification.Unset(path);
                 }
                 try {
                     boolean isArgument = operand != null && isArgument(operand.expression());
-                    yield new Modification.Set(path, Storable.of(value, path, scope.warnings()), isArgument);
+                    yield new Modification.Set(path, Storable.of(value, path), isArgument);
                 } catch (IbidException failure) {
                     throw execution.placed(failure, at);
                 }

@@ -41,6 +41,7 @@ public final class Compiler {
     private int unknowns;
 
     private boolean quiet;
+    private boolean requiresKeys;
     private boolean hasVolatileCall;
     private boolean isAfterSave;
     private int variables;
@@ -121,6 +122,19 @@ public final class Compiler {
 
     public Scope.Layout layout(int terms) {
         return new Scope.Layout(terms, variables, caches);
+    }
+
+    /** Sets whether the following object literals fail on a key that is no string, instead of leaving its pair out. */
+    public void setRequiresKeys(boolean requiresKeys) {
+        this.requiresKeys = requiresKeys;
+    }
+
+    boolean requiresKeys() {
+        return requiresKeys;
+    }
+
+    String text() {
+        return text;
     }
 
     int newCache() {

@@ -1,5 +1,7 @@
 package io.ibid.core.query.expression;
 
+import io.ibid.core.query.syntax.QueryException;
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.function.Comparison;
 import io.ibid.core.query.function.Truth;
@@ -60,6 +62,9 @@ final class LoopCompiler {
             List<Value> values = new ArrayList<>(elements.size());
             for (Evaluator element : elements) {
                 Value value = element.evaluate(scope);
+                if (Truth.isMissing(value) && scope.omissions != null) {
+                    scope.omissions.addNull();
+                }
                 values.add(Truth.isMissing(value) ? Value.NULL : value);
             }
             return scope.fitting(new Value.Array(values));
@@ -70,15 +75,34 @@ final class LoopCompiler {
         List<Evaluator> keys = new ArrayList<>();
         List<Evaluator> values = new ArrayList<>();
         for (Expression.Pair pair : sorted(object.pairs())) {
-            keys.add(compiler.compile(pair.key()));
+            keys.add(key(pair.key()));
             values.add(compiler.compile(pair.value()));
         }
         return scope -> {
             Value.Struct.Builder builder = Value.Struct.builder();
             for (int i = 0; i < keys.size(); i++) {
-                putPair(builder, keys.get(i).evaluate(scope), values.get(i).evaluate(scope));
+                putPair(builder, keys.get(i).evaluate(scope), values.get(i).evaluate(scope), scope);
             }
             return scope.fitting(builder.build());
+        };
+    }
+
+    private Evaluator key(Expression key) {
+        Evaluator name = compiler.compile(key);
+        if (!compiler.requiresKeys() || name instanceof Evaluator.Constant(Value.Text text)) {
+            return name;
+        }
+        String remedy = key instanceof Expression.Field field && field.path().depth() == 1
+                ? "the key " + field.path() + " is not quoted, and the field of that name holds no string; write '"
+                        + field.path().key(0) + "'"
+                : "the key of an object must be a string";
+        // The closure must not keep the compiler reachable.
+        String text = compiler.text();
+        return scope -> {
+            if (name.evaluate(scope) instanceof Value.Text given) {
+                return given;
+            }
+            throw QueryException.at(ErrorCode.QUERY_EVALUATION, remedy, text, key.at());
         };
     }
 
@@ -98,9 +122,14 @@ final class LoopCompiler {
     }
 
     /** Adds a pair, unless its key is not a string or its value is MISSING. */
-    private static void putPair(Value.Struct.Builder builder, Value key, Value value) {
-        if (key instanceof Value.Text(String name) && !Truth.isMissing(value)) {
+    private static void putPair(Value.Struct.Builder builder, Value key, Value value, Scope scope) {
+        if (!(key instanceof Value.Text(String name))) {
+            return;
+        }
+        if (!Truth.isMissing(value)) {
             builder.put(name, value);
+        } else if (scope.omissions != null) {
+            scope.omissions.addKey(name);
         }
     }
 
@@ -135,6 +164,8 @@ final class LoopCompiler {
                     if (!Truth.isMissing(value)) {
                         scope.growBuilding(Sizes.of(value));
                         values.add(value);
+                    } else if (scope.omissions != null) {
+                        scope.omissions.addElement();
                     }
                 }
                 return true;
@@ -146,7 +177,7 @@ final class LoopCompiler {
 
     Evaluator object(Expression.ObjectComprehension object) {
         CompiledLoop loop = enter(object.loop());
-        Evaluator name = compiler.compile(object.name());
+        Evaluator name = key(object.name());
         Evaluator value = compiler.compile(object.value());
         Evaluator condition = compileCondition(object.condition());
         depth--;
@@ -157,7 +188,7 @@ final class LoopCompiler {
                 if (condition.holds(scope)) {
                     Value element = value.evaluate(scope);
                     scope.growBuilding(Sizes.of(element) + Sizes.OBJECT);
-                    putPair(builder, name.evaluate(scope), element);
+                    putPair(builder, name.evaluate(scope), element, scope);
                 }
                 return true;
             });

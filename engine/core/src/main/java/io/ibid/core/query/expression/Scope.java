@@ -60,6 +60,9 @@ public final class Scope implements Invocation, MisfitListener {
     /** The edits that an APPLY CHANGES could not apply to the document that its RETURNING reads. */
     public Value.Array unsaved = Value.Array.EMPTY;
 
+    /** Null unless a mutation writes the values that are computed. */
+    public @Nullable Omissions omissions;
+
     /** The keys of the current group, if the statement groups. */
     public Value[] groupKeys = NONE;
 
@@ -102,6 +105,17 @@ public final class Scope implements Invocation, MisfitListener {
     /** Returns a scope of one term with the same parameters, for reads whose warnings are not the statement's. */
     public Scope silent() {
         return new Scope(new Layout(1, variables.length, caches.length), parameters, limits, caches);
+    }
+
+    /** Evaluates an expression on the current rows, and drops its warnings. */
+    public Value evaluateSilently(Compiled expression) {
+        Warnings kept = warnings;
+        warnings = null;
+        try {
+            return expression.evaluate(this);
+        } finally {
+            warnings = kept;
+        }
     }
 
     /** Returns the memory account. It is created on demand, because most executions keep no rows. */

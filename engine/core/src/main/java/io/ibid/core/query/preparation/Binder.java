@@ -30,10 +30,9 @@ import org.jspecify.annotations.Nullable;
  * rejects aggregates where there is no group, fields where there is no row, and unknown functions.
  */
 public final class Binder {
+    private final Preparation preparation;
     private final String text;
     private final List<Term> terms;
-    private final Warnings warnings;
-    private final Map<String, String> arrayWarnings;
     private final List<String> loopVariables = new ArrayList<>();
 
     /** Null where subqueries are not allowed. */
@@ -52,21 +51,10 @@ public final class Binder {
     private @Nullable String aggregateFreePlace;
     private boolean literalKeys;
 
-    /**
-     * @param arrayWarnings collects the parameters for which an array argument is probably a mistake, each with its
-     *     warning
-     */
-    Binder(
-            String text,
-            List<Term> terms,
-            Warnings warnings,
-            Map<String, String> arrayWarnings,
-            @Nullable SubqueryPlanner subqueries,
-            @Nullable OuterNames outer) {
-        this.text = text;
+    Binder(Preparation preparation, List<Term> terms, @Nullable SubqueryPlanner subqueries, @Nullable OuterNames outer) {
+        this.preparation = preparation;
+        this.text = preparation.text();
         this.terms = terms;
-        this.warnings = warnings;
-        this.arrayWarnings = arrayWarnings;
         this.subqueries = subqueries;
         this.outer = outer;
         joined = terms.size();
@@ -159,22 +147,30 @@ public final class Binder {
                 warnAboutComparison(operation);
                 yield Trees.mapChildren(operation, this::bind);
             }
-            case Expression.IsNull test
-            when test.operand() instanceof Expression.Subquery -> {
-                warnings.add("a subquery without a value is MISSING, not NULL; test it with IS MISSING or EXISTS");
-                yield Trees.mapChildren(test, this::bind);
-            }
+            case Expression.IsNull test -> nullTest(test);
             case Expression.InList in -> {
-                if (in.elements().size() == 1 && in.elements().getFirst() instanceof Expression.Parameter parameter) {
-                    arrayWarnings.put(
-                            parameter.name(),
-                            "IN (:" + parameter.name() + ") is a list whose only element is the array; write IN :"
-                                    + parameter.name());
-                }
+                preparation.addArrayArguments(ArrayArgument.ofList(in.elements()));
+                yield Trees.mapChildren(in, this::bind);
+            }
+            case Expression.InArray in
+            when in.array() instanceof Expression.ArrayLiteral list -> {
+                preparation.addArrayArguments(ArrayArgument.ofList(list.elements()));
                 yield Trees.mapChildren(in, this::bind);
             }
             default -> Trees.mapChildren(expression, this::bind);
         };
+    }
+
+    private Expression nullTest(Expression.IsNull test) {
+        if (test.operand() instanceof Expression.Subquery) {
+            preparation.warnings().add("a subquery without a value is MISSING, not NULL; test it with IS MISSING or EXISTS");
+        }
+        preparation.addNullTest(test.operand());
+        if (!preparation.takesMissingForNull()) {
+            return Trees.mapChildren(test, this::bind);
+        }
+        Expression isAbsent = new Expression.Call(test.at(), "ismissingornull", List.of(bind(test.operand())));
+        return test.negated() ? new Expression.Not(test.at(), isAbsent) : isAbsent;
     }
 
     /**
@@ -232,7 +228,7 @@ public final class Binder {
         }
         for (Term term : terms) {
             if (head.equals(term.hiddenName())) {
-                warnings.add(head + " has the alias " + term.alias() + " here, so "
+                preparation.warnings().add(head + " has the alias " + term.alias() + " here, so "
                         + Path.of(names.toArray(new String[0])) + " is read as a field of that alias");
             }
         }
@@ -387,6 +383,12 @@ public final class Binder {
             throw error(QUERY_INVALID, message, call.at());
         }
         requireCount(call, function.name(), function.argumentsMin(), function.argumentsMax());
+        if (function.name().equals("isnull")) {
+            preparation.addNullTest(arguments.getFirst());
+            if (preparation.takesMissingForNull()) {
+                return new Expression.Call(call.at(), "ismissingornull", List.of(bind(arguments.getFirst())));
+            }
+        }
         // The call gets the function's canonical name, so that GROUP BY upper(a) is the key of SELECT UPPER(a).
         return Trees.mapChildren(new Expression.Call(call.at(), function.name(), arguments), this::bind);
     }
@@ -421,7 +423,7 @@ public final class Binder {
         }
         aggregateFreePlace = "an aggregate";
         Expression.Aggregate bound = (Expression.Aggregate) Trees.mapChildren(aggregate, this::bind);
-        bound.order().forEach(order -> KeyClauses.warnIfConstant("ORDER BY", order.key(), warnings));
+        bound.order().forEach(order -> KeyClauses.check("ORDER BY", order.key(), preparation));
         aggregateFreePlace = null;
         return bound;
     }
@@ -434,7 +436,7 @@ public final class Binder {
                 if (literalKeys) {
                     throw error(QUERY_INVALID, "Cannot convert to a literal", names.at());
                 }
-                warnings.add("the key " + names.names().getFirst()
+                preparation.warnings().add("the key " + names.names().getFirst()
                         + " is not quoted, so the value of the field with that name is used as the key");
             }
         }
@@ -450,10 +452,10 @@ public final class Binder {
                 && right instanceof Expression.Literal b
                 && kindOf(a.value()) != kindOf(b.value())
                 && kindOf(a.value()) * kindOf(b.value()) != 0) {
-            warnings.add("comparing values of different types gives MISSING");
+            preparation.warnings().add("comparing values of different types gives MISSING");
         }
         if (operation.operator() == Operator.EQUAL && (isTypeTest(left, right) || isTypeTest(right, left))) {
-            warnings.add("type() never returns 'number'; it returns 'integer' or 'float'");
+            preparation.warnings().add("type() never returns 'number'; it returns 'integer' or 'float'");
         }
     }
 

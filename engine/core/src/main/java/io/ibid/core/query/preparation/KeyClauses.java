@@ -1,5 +1,6 @@
 package io.ibid.core.query.preparation;
 
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.expression.Warnings;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Expression;
@@ -7,7 +8,7 @@ import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
-/** The meaning of a constant in ORDER BY and GROUP BY: an integer names a column, and any other causes a warning. */
+/** The meaning of a constant in ORDER BY and GROUP BY: an integer names a column, and any other is a mistake. */
 public final class KeyClauses {
     private KeyClauses() {}
 
@@ -29,12 +30,12 @@ public final class KeyClauses {
                 : ((Command.Projection.Column) select.projections().get(index)).expression();
     }
 
-    /** Warns if a bound key has the same value for all rows. */
-    static void warnIfConstant(String clause, Expression key, Warnings warnings) {
+    /** Fails a mutation, and warns in a query, if a bound key has the same value for all rows. */
+    static void check(String clause, Expression key, Preparation preparation) {
         if (Trees.any(key, KeyClauses::readsRow)) {
             return;
         }
-        warnings.add(
+        String mistake =
                 switch (key) {
                     case Expression.Literal(int at, Value.Int(long position)) ->
                         clause + " " + position + " names no column that can be a key, so it is a constant;"
@@ -47,7 +48,11 @@ public final class KeyClauses {
                                 + "], where c is the name or alias of the collection";
                     default ->
                         clause + " has a constant key, which is the same for all rows; write the name of a field";
-                });
+                };
+        if (preparation.isWriting()) {
+            throw preparation.error(ErrorCode.QUERY_INVALID, mistake, key.at());
+        }
+        preparation.warnings().add(mistake);
     }
 
     private static boolean readsRow(Expression node) {

@@ -2,6 +2,7 @@ package io.ibid.core.query.preparation;
 
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
+import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.query.access.Access;
 import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.access.RowRequirements;
@@ -87,16 +88,35 @@ final class MutationPlanner {
             names(target).checkDocuments(document);
             documents.add(preparation.compiled(binder.bindDocument(document)));
         }
+        int nullTests = preparation.nullTestCount();
         Program.Select select = insert.select() == null ? null : SelectPlanner.plan(preparation, insert.select());
+        SelectionRisks risks = insert.select() == null || select == null
+                ? SelectionRisks.NONE
+                : risksOfCopy(insert.select(), select.selection(), nullTests);
         return new Program.Insert(
                 target,
                 restarts ? writeTyping(target).restartingCounters() : writeTyping(target),
                 check(target),
                 documents,
                 select,
+                risks,
                 conflict(insert),
                 insert.initial(),
                 returning(insert.returning(), target));
+    }
+
+    /** Returns the risks of an INSERT's SELECT. Only rows that are documents can be examined. */
+    private SelectionRisks risksOfCopy(Command.Select written, Selection selection, int nullTestsBefore) {
+        if (selection.grouping() != null || selection.distinct() || written.from() == null) {
+            return SelectionRisks.NONE;
+        }
+        Binder binder = preparation.binder(selection.terms());
+        return new RiskFinder(preparation, selection.terms())
+                .finish(written.where(), Command.Range.ALL, nullTestsOf(written.where(), binder, nullTestsBefore));
+    }
+
+    private @Nullable NullTests nullTestsOf(@Nullable Expression where, Binder binder, int countBefore) {
+        return where == null ? null : preparation.nullTestsSince(countBefore, () -> binder.bind(where, "WHERE"));
     }
 
     private Target.Conflict conflict(Command.Insert insert) {
@@ -124,15 +144,17 @@ final class MutationPlanner {
         Typing typing = writeTyping(target);
         List<Program.Change> changes = new ArrayList<>();
         AssignedPaths paths = new AssignedPaths(preparation.text());
+        RiskFinder finder = new RiskFinder(preparation, List.of(target));
         for (Assignment assignment : update.assignments()) {
             List<Step> steps = assignment.steps();
             boolean qualified = steps.size() > 1 && steps.getFirst().equals(new Step.Name(target.alias()));
-            add(assignment, qualified ? steps.subList(1, steps.size()) : steps, changes, paths, binder, target);
+            add(assignment, qualified ? steps.subList(1, steps.size()) : steps, changes, paths, binder, target, finder);
         }
         List<Expression> read = new ArrayList<>();
         TreeSet<Path> changed = new TreeSet<>();
         for (Program.Change change : changes) {
             changed.add(change.path().prefix());
+            finder.addAssigned(change.path().prefix());
             if (change.operand() != null) {
                 read.add(change.operand().expression());
             }
@@ -143,13 +165,16 @@ final class MutationPlanner {
             read.addAll(List.of(copies.read().expression(), copies.edited().expression()));
         }
         Directives directives = preparation.directives(update.directive(), target);
+        int nullTests = preparation.nullTestCount();
         Selection rows =
                 rows(target, binder, update.where(), update.range(), FieldUse.of(0, read), changed, directives);
+        SelectionRisks risks =
+                finder.finish(update.where(), update.range(), nullTestsOf(update.where(), binder, nullTests));
         if (copies != null) {
             preparation.compiler().beginResultOfSave();
         }
         return new Program.Update(
-                target, typing, check(target), rows, copies, changes, returning(update.returning(), target));
+                target, typing, check(target), rows, risks, copies, changes, returning(update.returning(), target));
     }
 
     private Program.Copies copies(Command.Save save, Binder binder) {
@@ -165,12 +190,13 @@ final class MutationPlanner {
             List<Program.Change> changes,
             AssignedPaths paths,
             Binder binder,
-            Term target) {
+            Term target,
+            RiskFinder finder) {
         if (assignment instanceof Assignment.Nested nested) {
             for (Assignment operation : nested.operations()) {
                 List<Step> inner = new ArrayList<>(steps);
                 inner.addAll(operation.steps());
-                add(operation, inner, changes, paths, binder, target);
+                add(operation, inner, changes, paths, binder, target, finder);
             }
             return;
         }
@@ -189,9 +215,10 @@ final class MutationPlanner {
                 switch (assignment) {
                     case Assignment.Set set -> {
                         warnAboutEmptyObject(set, path, writeTyping(target));
-                        Expression value = binder.bind(set.value(), "SET");
+                        Compiled operand = assigned(set.value(), binder, finder);
+                        Expression value = operand.expression();
                         ValueOrigins origins = ValueOrigins.of(value, preparation);
-                        yield new Program.Change(at, ChangeKind.SET, path, preparation.compiled(value), origins);
+                        yield new Program.Change(at, ChangeKind.SET, path, operand, origins);
                     }
                     case Assignment.Increment increment ->
                         change(at, ChangeKind.INCREMENT, path, increment.amount(), binder, "INCREMENT BY");
@@ -204,6 +231,20 @@ final class MutationPlanner {
                     case Assignment.Default reset -> new Program.Change(at, ChangeKind.DEFAULT, path, null);
                     case Assignment.Nested nested -> throw new AssertionError(nested);
                 });
+    }
+
+    private Compiled assigned(Expression written, Binder binder, RiskFinder finder) {
+        int nullTests = preparation.nullTestCount();
+        Compiled operand = preparation.compiled(binder.bind(written, "SET"));
+        finder.addValue(written);
+        // An author who also tests for MISSING knows the difference.
+        NullTests tests = Trees.any(written, node -> node instanceof Expression.IsMissing)
+                ? null
+                : preparation.nullTestsSince(nullTests, () -> binder.bind(written, "SET"));
+        if (tests != null) {
+            finder.addOperand(new SelectionRisks.Operand(operand, tests));
+        }
+        return operand;
     }
 
     private Program.Change change(
@@ -234,8 +275,11 @@ final class MutationPlanner {
         Directives directives = preparation.directives(remove.directive(), target);
         // RETURNING shows the document as it was read, so the whole document is needed.
         FieldUse use = remove.returning() == null ? FieldUse.NOTHING : FieldUse.WHOLE;
+        int nullTests = preparation.nullTestCount();
         Selection rows = rows(target, binder, remove.where(), remove.range(), use, new TreeSet<>(), directives);
-        return new Program.Remove(target, remove.evict(), rows, returning(remove.returning(), target));
+        SelectionRisks risks = new RiskFinder(preparation, List.of(target))
+                .finish(remove.where(), remove.range(), nullTestsOf(remove.where(), binder, nullTests));
+        return new Program.Remove(target, remove.evict(), rows, risks, returning(remove.returning(), target));
     }
 
     /** Returns the selection of the rows that a mutation applies to. */
@@ -254,7 +298,7 @@ final class MutationPlanner {
         read.add(new Expression.Field(target.at(), 0, Term.ID));
         for (Command.OrderTerm order : range.order()) {
             Expression key = binder.bind(order.key(), "ORDER BY");
-            KeyClauses.warnIfConstant("ORDER BY", key, preparation.warnings());
+            KeyClauses.check("ORDER BY", key, preparation);
             read.add(key);
             keys.add(new Plan.SortKey(preparation.compiled(key), order.descending()));
         }

@@ -4,6 +4,8 @@ import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 import static io.ibid.core.error.ErrorCode.QUERY_INVALID;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
+import java.util.function.Supplier;
+import java.util.Objects;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.expression.Compiled;
@@ -32,10 +34,16 @@ public final class Preparation {
     private final String text;
     private final StatementOptions options;
     private final Warnings warnings = new Warnings();
-    private final Map<String, String> arrayWarnings = new LinkedHashMap<>();
+    private final List<ArrayArgument> arrayArguments = new ArrayList<>();
+
+    /** The operands of the tests for NULL that have been bound. */
+    private final List<Expression> nullTests = new ArrayList<>();
+
     private final Compiler compiler;
     private final SchemaTerms schemaTerms;
     private final boolean observed;
+    private boolean isWriting;
+    private boolean takesMissingForNull;
     private boolean profiled;
     private boolean readsHusks;
     private boolean advised;
@@ -73,14 +81,61 @@ public final class Preparation {
     /** Lets the binders accept subqueries, if this kind of statement may have them. */
     void allowSubqueriesOf(Command command) {
         boolean mutates = StatementKind.of(command).isMutation();
+        setWriting(mutates);
         subqueryPlanner = mutates || command instanceof Command.Select ? new SubqueryPlanner(this, mutates) : null;
     }
 
     /** See {@link SubqueryPlanner#beginReturning}. */
     void beginReturning(Term target) {
+        setWriting(false);
         if (subqueryPlanner != null) {
             subqueryPlanner.beginReturning(target);
         }
+    }
+
+    private void setWriting(boolean isWriting) {
+        this.isWriting = isWriting;
+        compiler.setRequiresKeys(isWriting);
+    }
+
+    /** Returns whether the current clause decides what a mutation writes. */
+    boolean isWriting() {
+        return isWriting;
+    }
+
+    void addNullTest(Expression operand) {
+        nullTests.add(operand);
+    }
+
+    int nullTestCount() {
+        return nullTests.size();
+    }
+
+    /** Returns whether {@link #nullTestsSince} is binding an expression. */
+    boolean takesMissingForNull() {
+        return takesMissingForNull;
+    }
+
+    /**
+     * Returns the other reading of an expression that has just been bound, or null if it has no test for NULL.
+     *
+     * @param count the {@link #nullTestCount} before that expression
+     * @param binding binds the expression again
+     */
+    @Nullable
+    NullTests nullTestsSince(int count, Supplier<Expression> binding) {
+        if (nullTests.size() == count) {
+            return null;
+        }
+        takesMissingForNull = true;
+        Expression bound = binding.get();
+        takesMissingForNull = false;
+        return new NullTests(nullTests.get(count), new Compiled(bound, compiler.compileWithoutWarnings(bound)));
+    }
+
+    /** Returns the plan of a subquery that has been bound. */
+    PlannedSubquery planOf(Expression.Subquery written) {
+        return Objects.requireNonNull(subqueryPlanner).planOf(written);
     }
 
     /** Returns the subqueries at all depths, by their positions. */
@@ -236,12 +291,16 @@ public final class Preparation {
     }
 
     public Warnings warnings() {
-        return warnings;
+        // The second reading of an expression would repeat those of the first.
+        return takesMissingForNull ? new Warnings() : warnings;
     }
 
-    /** Returns the parameters for which an array argument is probably a mistake, each with its warning. */
-    public Map<String, String> arrayWarnings() {
-        return arrayWarnings;
+    void addArrayArguments(List<ArrayArgument> elements) {
+        arrayArguments.addAll(elements);
+    }
+
+    public List<ArrayArgument> arrayArguments() {
+        return List.copyOf(arrayArguments);
     }
 
     public Term term(Command.FromTerm term) {
@@ -264,11 +323,11 @@ public final class Preparation {
 
     /** @param outer null outside a subquery */
     Binder binder(List<Term> terms, @Nullable OuterNames outer) {
-        return new Binder(text, terms, warnings, arrayWarnings, subqueryPlanner, outer);
+        return new Binder(this, terms, subqueryPlanner, outer);
     }
 
     SourcePlanner sourcePlanner(Binder binder) {
-        return new SourcePlanner(binder, compiler, arrayWarnings);
+        return new SourcePlanner(binder, this);
     }
 
     public Compiled compiled(Expression bound) {

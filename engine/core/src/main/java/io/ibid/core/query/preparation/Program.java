@@ -44,6 +44,11 @@ public sealed interface Program {
         };
     }
 
+    /** Returns the risks of a mutation's rows. */
+    default SelectionRisks risks() {
+        return SelectionRisks.NONE;
+    }
+
     record Select(Selection selection) implements Program {}
 
     /** INSERT. The documents come from the select if there is one, and otherwise from the list. */
@@ -53,6 +58,7 @@ public sealed interface Program {
             @Nullable WriteCheck check,
             List<Compiled> documents,
             @Nullable Select select,
+            SelectionRisks risks,
             Target.Conflict policy,
             boolean initial,
             @Nullable Plan returning)
@@ -63,6 +69,7 @@ public sealed interface Program {
             Typing typing,
             @Nullable WriteCheck check,
             Selection rows,
+            SelectionRisks risks,
             @Nullable Copies copies,
             List<Change> changes,
             @Nullable Plan returning)
@@ -111,6 +118,7 @@ public sealed interface Program {
             Term target,
             boolean evict,
             Selection rows,
+            SelectionRisks risks,
             @Nullable Plan returning) implements Program {}
 
     /** {@code ALTER SYSTEM SET}; the value is null for DEFAULT. */

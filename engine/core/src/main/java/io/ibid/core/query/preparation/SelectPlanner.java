@@ -254,7 +254,7 @@ public final class SelectPlanner {
         for (Command.OrderTerm order : select.range().order()) {
             Expression column = columnAt(order.key(), items);
             Expression key = column == null ? binder.bindOrder(order.key(), aliases) : column;
-            KeyClauses.warnIfConstant("ORDER BY", key, preparation.warnings());
+            KeyClauses.check("ORDER BY", key, preparation);
             keys.add(key);
         }
         return keys;
@@ -272,7 +272,7 @@ public final class SelectPlanner {
             return column;
         }
         Expression key = binder.bind(written, "GROUP BY");
-        KeyClauses.warnIfConstant("GROUP BY", key, preparation.warnings());
+        KeyClauses.check("GROUP BY", key, preparation);
         return key;
     }
 

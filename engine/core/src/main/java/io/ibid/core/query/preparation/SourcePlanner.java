@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 final class SourcePlanner {
     private final Binder binder;
     private final Compiler compiler;
-    private final Map<String, String> arrayWarnings;
+    private final Preparation preparation;
 
-    SourcePlanner(Binder binder, Compiler compiler, Map<String, String> arrayWarnings) {
+    SourcePlanner(Binder binder, Preparation preparation) {
         this.binder = binder;
-        this.compiler = compiler;
-        this.arrayWarnings = arrayWarnings;
+        this.compiler = preparation.compiler();
+        this.preparation = preparation;
     }
 
     /**
@@ -134,11 +134,7 @@ final class SourcePlanner {
         for (Command.Hint hint : term.hints()) {
             switch (hint) {
                 case Command.Hint.Ids(int at, List<Expression> values) -> {
-                    if (values.size() == 1 && values.getFirst() instanceof Expression.Parameter parameter) {
-                        String name = parameter.name();
-                        arrayWarnings.put(
-                                name, "USE IDS :" + name + " treats the array as one id; write USE IDS LIST :" + name);
-                    }
+                    preparation.addArrayArguments(ArrayArgument.ofIds(values));
                     ids = new Plan.Ids.Hinted(values.stream()
                             .map(value -> compiled(binder.bindConstant(value, "USE IDS")))
                             .toList());

@@ -1,5 +1,6 @@
 package io.ibid.core.query.preparation;
 
+import java.util.Objects;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.syntax.Command;
@@ -26,7 +27,11 @@ final class SubqueryPlanner {
     /** The target of the mutation while its RETURNING is bound, and otherwise null. */
     private @Nullable Term returned;
 
-    private record Identity(Expression.SubqueryKind kind, String text, List<Path> outerPaths) {}
+    /** The plan of each written subquery, by its offset. */
+    private final Map<Integer, PlannedSubquery> plans = new LinkedHashMap<>();
+
+    /** @param isAsInSql whether this is the second reading of a subquery with {@link NullTests} */
+    private record Identity(Expression.SubqueryKind kind, String text, List<Path> outerPaths, boolean isAsInSql) {}
 
     SubqueryPlanner(Preparation preparation, boolean inMutation) {
         this.preparation = preparation;
@@ -39,6 +44,10 @@ final class SubqueryPlanner {
 
     List<DoubtfulName> doubtfulNames() {
         return List.copyOf(doubtful);
+    }
+
+    PlannedSubquery planOf(Expression.Subquery written) {
+        return Objects.requireNonNull(plans.get(written.at()));
     }
 
     boolean hasNested() {
@@ -66,6 +75,7 @@ final class SubqueryPlanner {
         Command.Select select = written.kind() == Expression.SubqueryKind.EXISTS
                 ? firstRowOf(written.select())
                 : requireOneColumn(written.select());
+        int nullTests = preparation.nullTestCount();
         OuterNames outer = new OuterNames(enclosing, select.from() != null);
         PlannedSubquery subquery = SelectPlanner.planSubquery(preparation, written.kind(), select, outer);
         doubtful.addAll(DoubtfulNames.of(subquery, select.where(), outer));
@@ -77,8 +87,10 @@ final class SubqueryPlanner {
                             + ", which the statement changes; use a SELECT in the same transaction",
                     written.at());
         }
+        plans.putIfAbsent(written.at(), subquery);
+        boolean isAsInSql = preparation.takesMissingForNull() && preparation.nullTestCount() > nullTests;
         int index = positions.computeIfAbsent(
-                new Identity(written.kind(), written.text(), subquery.outerPaths()), identity -> planned.size());
+                new Identity(written.kind(), written.text(), subquery.outerPaths(), isAsInSql), identity -> planned.size());
         if (index == planned.size()) {
             planned.add(subquery);
         }

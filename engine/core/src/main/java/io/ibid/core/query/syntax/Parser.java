@@ -63,6 +63,12 @@ public final class Parser {
     public static Parsed parseWithWarnings(String text, int nestingMax) {
         Parser parser = new Parser(text, true, nestingMax);
         Command command = parser.whole(parser.command(null));
+        if (command.inner() instanceof Command.Insert
+                || command.inner() instanceof Command.Update
+                || command.inner() instanceof Command.Remove
+                || command.inner() instanceof Command.Tombstone) {
+            parser.in.requireExactIntegers();
+        }
         String rounded = parser.in.roundingWarning();
         return new Parsed(command, rounded == null ? List.of() : List.of(rounded));
     }

@@ -3,6 +3,7 @@ package io.ibid.core.query.syntax;
 import static io.ibid.core.error.ErrorCode.QUERY_INVALID;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.RoundedNumbers;
 import io.ibid.core.value.Value;
@@ -21,6 +22,10 @@ final class TokenReader {
     private final int nestingMax;
     private int index;
     private @Nullable String roundingWarning;
+
+    /** The offset of the first integer literal beyond 64 bits, or -1. */
+    private int longIntegerAt = -1;
+
 
     /** @param nestingMax the deepest nesting that the parsers may accept */
     TokenReader(String text, boolean withPlaces, int nestingMax) {
@@ -206,6 +211,11 @@ final class TokenReader {
         int start = tokens.start(at);
         int end = tokens.end(at);
         Value number = literals.number(tokens.kind(at), start, end, negative);
+        if (longIntegerAt < 0
+                && number instanceof Value.Float
+                && (tokens.kind(at) == TokenKind.INTEGER_LITERAL || tokens.kind(at) == TokenKind.HEX_LITERAL)) {
+            longIntegerAt = start;
+        }
         if (roundingWarning == null
                 && number instanceof Value.Float
                 && literals.isRounded(tokens.kind(at), start, end)) {
@@ -215,6 +225,17 @@ final class TokenReader {
             roundingWarning = RoundedNumbers.warning("the number " + (negative ? "-" : "") + digits);
         }
         return number;
+    }
+
+    /** Fails if an integer that was read has become a float. */
+    void requireExactIntegers() {
+        if (longIntegerAt >= 0) {
+            throw QueryException.at(
+                    ErrorCode.QUERY_INVALID,
+                    "a mutation cannot have an integer beyond 64 bits; write it as a string, or as a float with .0",
+                    text,
+                    longIntegerAt);
+        }
     }
 
     /** Returns the warning for the first number that was read and rounded, or null if there is none. */

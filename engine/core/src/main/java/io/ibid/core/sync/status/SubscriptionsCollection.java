@@ -115,7 +115,7 @@ final class SubscriptionsCollection implements SystemCollection {
         if (!((isAbsent ? Value.Struct.EMPTY : given) instanceof Value.Struct arguments)) {
             throw invalid("args must be an object");
         }
-        SubscriptionQuery query = SubscriptionQuery.prepare(text, options.get(), arguments);
+        SubscriptionQuery query = SubscriptionQuery.ofApplication(text, options.get(), arguments);
         if (query.isSystem()) {
             throw invalid("system: collections are not synced");
         }

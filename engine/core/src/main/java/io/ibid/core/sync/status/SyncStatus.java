@@ -1,5 +1,9 @@
 package io.ibid.core.sync.status;
 
+import io.ibid.core.value.MalformedException;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.subscription.QueryKey;
+import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.PeerKey;
@@ -225,6 +229,32 @@ public final class SyncStatus {
                 .map(PeerEntry::totals)
                 .reduce(current.traffic(), SyncTotals::plus)
                 .plus(SyncTotals.of(reads));
+    }
+
+    /**
+     * Returns whether the store has received all that a query selects, from a server if it knows one. The answer comes
+     * from the stored resume tokens, so it also holds offline and after a restart.
+     */
+    public boolean hasBackfilled(SubscriptionQuery query) {
+        List<StoreId> servers = snapshot.peers().stream()
+                .filter(PeerStatus::isServer)
+                .map(PeerStatus::storeId)
+                .toList();
+        try (Published now = host.published()) {
+            return now.tokens().entrySet().stream()
+                    .anyMatch(token -> (servers.isEmpty() || servers.contains(token.getKey()))
+                            && covers(token.getValue().bytes(), query));
+        }
+    }
+
+    private static boolean covers(byte[] stored, SubscriptionQuery query) {
+        try {
+            ResumeToken token = ResumeToken.decode(stored);
+            return token.complete().contains(QueryKey.of(query))
+                    && token.tags().getOrDefault(query.collection(), 0L) != ResumeToken.TAG_OUT_OF_SCOPE;
+        } catch (MalformedException unreadable) {
+            return false; // the next session with this sender starts from the beginning
+        }
     }
 
     public UndeliveredWork undelivered() {
