@@ -78,8 +78,12 @@ class SubscriptionsAcceptanceTest {
     @Test
     void orphans_are_deleted_only_once_all_parents_have_synced() throws Exception {
         String orphans = "DELETE FROM photos p WHERE NOT EXISTS (SELECT 1 FROM jobs j WHERE j._id = p.job)";
-        sender.store.execute("INSERT INTO jobs DOCUMENTS ({'_id': 1}), ({'_id': 2})").close();
-        sender.store.execute("INSERT INTO photos DOCUMENTS ({'_id': 'live', 'job': 2}), ({'_id': 'lost', 'job': 9})").close();
+        sender.store
+                .execute("INSERT INTO jobs DOCUMENTS ({'_id': 1}), ({'_id': 2})")
+                .close();
+        sender.store
+                .execute("INSERT INTO photos DOCUMENTS ({'_id': 'live', 'job': 2}), ({'_id': 'lost', 'job': 9})")
+                .close();
         ditto.sync.registerSubscription("SELECT * FROM jobs WHERE _id = 1");
         ditto.sync.registerSubscription("SELECT * FROM photos");
         Wait.until(() -> Peers.count(ditto, "photos") == 2 && Peers.count(ditto, "jobs") == 1);
@@ -93,7 +97,9 @@ class SubscriptionsAcceptanceTest {
         Wait.until(() -> Peers.count(ditto, "jobs") == 2);
         ditto.sync.stop();
         ditto.store.execute(orphans).close();
-        assertThat(Peers.count(ditto, "photos WHERE _id = 'live'")).isEqualTo(Peers.count(ditto, "photos")).isEqualTo(1);
+        assertThat(Peers.count(ditto, "photos WHERE _id = 'live'"))
+                .isEqualTo(Peers.count(ditto, "photos"))
+                .isEqualTo(1);
     }
 
     @Test

@@ -16,7 +16,6 @@ public final class CborReader {
      */
     private static final int INITIAL_CAPACITY_MAX = 64;
 
-    private static final double TWO_TO_64 = 0x1p64;
 
     private final ByteReader in;
     private final boolean canonical;

@@ -2,11 +2,11 @@ package io.ibid.core.value;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ibid.core.error.IbidException;
 import io.ibid.core.error.ErrorCode;
-import java.util.function.Predicate;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.platform.DoubleText;
 import java.math.BigDecimal;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the written numbers that lose digits as floats. The parsed values no longer show that. */
@@ -44,7 +44,8 @@ public final class RoundedNumbers {
         if (integer != null) {
             throw new IbidException(
                     ErrorCode.QUERY_ARGUMENTS_INVALID,
-                    "Invalid arguments: " + integer + " is an integer beyond 64 bits, which would be rounded; use a string");
+                    "Invalid arguments: " + integer
+                            + " is an integer beyond 64 bits, which would be rounded; use a string");
         }
     }
 
@@ -101,7 +102,8 @@ public final class RoundedNumbers {
         }
         try {
             BigDecimal decimal = new BigDecimal(number);
-            return !(isInteger(number) && decimal.unscaledValue().bitLength() < Long.SIZE) && !DoubleText.keepsDigits(decimal);
+            return !(isInteger(number) && decimal.unscaledValue().bitLength() < Long.SIZE)
+                    && !DoubleText.keepsDigits(decimal);
         } catch (NumberFormatException | ArithmeticException exponentBeyondAnInt) {
             return true;
         }

@@ -56,7 +56,11 @@ class GeneratedMistakesTest {
                         Set<String> beyond = changes(pair.wrong(), options, database);
                         beyond.removeAll(allowed);
                         assertThat(beyond.stream().limit(3))
-                                .as("seed %d: %s with %s", seed, pair.wrong().text(), Json.write(pair.wrong().arguments()))
+                                .as(
+                                        "seed %d: %s with %s",
+                                        seed,
+                                        pair.wrong().text(),
+                                        Json.write(pair.wrong().arguments()))
                                 .isEmpty();
                     } catch (IbidException refused) {
                         failed++;
@@ -99,7 +103,8 @@ class GeneratedMistakesTest {
     private static Map<String, Value> fields(StatementOptions options, Target target) {
         Map<String, Value> fields = new TreeMap<>();
         for (String collection : List.of("bills", "jobs")) {
-            for (Value.Struct row : run(new Mutation("SELECT * FROM " + collection, Value.Struct.EMPTY), options, target)) {
+            for (Value.Struct row :
+                    run(new Mutation("SELECT * FROM " + collection, Value.Struct.EMPTY), options, target)) {
                 addLeaves(Json.write(row.get("_id")), row, fields);
             }
         }

@@ -127,7 +127,7 @@ final class MistakeCases extends Dice {
         String bills = "COLLECTION <bills> (spot REGISTER) b ";
         return switch (below(8)) {
             case 0, 1 -> "DELETE FROM " + bills + rows;
-            case 2 -> "EVICT FROM " + bills + rows;
+            case 2 -> "EVICT FROM " + bills + rows.replace("¦tasks", "¦job"); // tasks may be yet to sync
             case 3 ->
                 "INSERT INTO COLLECTION bills (spot REGISTER) "
                         + pick(
@@ -175,8 +175,8 @@ final class MistakeCases extends Dice {
     /** Returns a value of another type. NULL is left to {@link MistakenMutationTest}, since an app may mean to store it. */
     private Value reshaped(Value right) {
         Value.Struct wrapped = Value.Struct.builder().put("value", right).build();
-        List<Value> shapes = new ArrayList<>(List.of(
-                new Value.Array(List.of(right)), wrapped, Value.of(Double.NaN), Value.TRUE));
+        List<Value> shapes =
+                new ArrayList<>(List.of(new Value.Array(List.of(right)), wrapped, Value.of(Double.NaN), Value.TRUE));
         shapes.add(right instanceof Value.Text ? Value.of(1) : Value.of(Json.write(right)));
         if (right instanceof Value.Array(List<Value> ids)) {
             shapes.add(ids.getFirst());

@@ -92,7 +92,8 @@ class MistakenMutationTest {
 
     @Test
     void a_query_keeps_the_documents_whose_missing_field_is_not_null() {
-        assertThat(dql.run("SELECT _id FROM bills WHERE deletedAt IS NOT NULL").lines()).hasSize(2);
+        assertThat(dql.run("SELECT _id FROM bills WHERE deletedAt IS NOT NULL").lines())
+                .hasSize(2);
     }
 
     @Test
@@ -139,7 +140,8 @@ class MistakenMutationTest {
                 "b._id NOT IN (SELECT _id FROM bills ORDER BY total DESC LIMIT 1)"
             })
     void a_partial_replica_may_delete_by_presence(String condition) {
-        assertThat(runOnPartialReplica("DELETE FROM bills b WHERE " + condition)).isPositive();
+        assertThat(runOnPartialReplica("DELETE FROM bills b WHERE " + condition))
+                .isPositive();
     }
 
     @Test
@@ -148,8 +150,9 @@ class MistakenMutationTest {
                 {"read": {"queriesByCollection": {"bills": ["true"], "jobs": ["_id == 'j2'"]}}, "write": {"everything": true}}""");
         Statement statement = Statement.prepare(
                 "DELETE FROM bills WHERE job NOT IN (SELECT _id FROM jobs)", StatementOptions.FLEXIBLE);
-        assertThatThrownBy(() ->
-                        statement.restrictedTo(access).execute((Target) dql.store, Value.Struct.EMPTY, Limits.of(0, 1 << 20)))
+        assertThatThrownBy(() -> statement
+                        .restrictedTo(access)
+                        .execute((Target) dql.store, Value.Struct.EMPTY, Limits.of(0, 1 << 20)))
                 .hasMessageContaining("the caller may not read all");
     }
 

@@ -2,7 +2,6 @@ package io.ibid.core.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.regex.Pattern;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Row;
@@ -27,6 +26,7 @@ import java.util.NavigableSet;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -118,7 +118,8 @@ class MutationTest {
     void an_integer_literal_beyond_64_bits_is_rejected() {
         for (String number : List.of("-9223372036854775809", "0xFFFFFFFFFFFFFFFF", "100000000000000000000")) {
             assertThat(dql.error("UPDATE cars SET n = " + number)).contains("beyond 64 bits");
-            assertThat(dql.error("INSERT INTO c DOCUMENTS ({'n': [" + number + "]})")).contains("beyond 64 bits");
+            assertThat(dql.error("INSERT INTO c DOCUMENTS ({'n': [" + number + "]})"))
+                    .contains("beyond 64 bits");
         }
     }
 

@@ -1,10 +1,10 @@
 package io.ibid.core.query;
 
-import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Command.Assignment;
 import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;

@@ -79,7 +79,8 @@ class SubqueryOracleTest {
         try {
             actual = run(database, statement, access);
         } catch (QueryException refusal) {
-            if (!statement.equals(query) && MutationOracleTest.MISTAKE.matcher(refusal.getMessage()).find()) {
+            if (!statement.equals(query)
+                    && MutationOracleTest.MISTAKE.matcher(refusal.getMessage()).find()) {
                 return;
             }
             Matcher reason = FORGOTTEN_ALIAS.matcher(refusal.getMessage());

@@ -54,7 +54,8 @@ class CborTest {
 
     @Test
     void integers_beyond_64_bits_are_rejected() {
-        for (String hex : List.of("1bffffffffffffffff", "3bffffffffffffffff", "1b8000000000000000", "3b8000000000000000")) {
+        for (String hex :
+                List.of("1bffffffffffffffff", "3bffffffffffffffff", "1b8000000000000000", "3b8000000000000000")) {
             assertThatThrownBy(() -> Cbor.decodeAny(HexFormat.of().parseHex(hex)))
                     .isInstanceOf(MalformedException.class)
                     .hasMessageContaining("beyond 64 bits");

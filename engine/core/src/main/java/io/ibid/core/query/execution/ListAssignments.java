@@ -122,8 +122,7 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
         if (isAbsent(elements)) {
             return null;
         }
-        Modification append =
-                new Modification.Set(path, Storable.of(elements, path), false, ListIntent.APPEND);
+        Modification append = new Modification.Set(path, Storable.of(elements, path), false, ListIntent.APPEND);
         List<String> violations = new ArrayList<>();
         WriteCheck check = update.check();
         if (check != null) {

@@ -65,7 +65,8 @@ final class LostValues {
         if (isLostToNull && !Truth.isAbsent(stored)) {
             throw loss(path.toString(), row, "an operand is NULL", "coalesce(operand, default)");
         }
-        String lost = Truth.isMissing(value) && !Truth.isMissing(stored) ? path.toString() : inField(path, stored, value);
+        String lost =
+                Truth.isMissing(value) && !Truth.isMissing(stored) ? path.toString() : inField(path, stored, value);
         if (lost != null) {
             throw lossToMissing(lost, row);
         }
@@ -88,11 +89,13 @@ final class LostValues {
         return (operand instanceof Expression.Operation || (function != null && function.strict()))
                 && Trees.any(
                         operand,
-                        node -> node instanceof Expression.Field field && field.path().equals(path))
+                        node -> node instanceof Expression.Field field
+                                && field.path().equals(path))
                 && !Trees.any(
                         operand,
                         node -> (node instanceof Expression.Literal literal && Truth.isNull(literal.value()))
-                                || (node instanceof Expression.Call call && call.name().equals("nullif")));
+                                || (node instanceof Expression.Call call
+                                        && call.name().equals("nullif")));
     }
 
     /** Returns the path of the first value that an omission removes from a field, or null. A MAP keeps omitted keys. */

@@ -73,7 +73,8 @@ final class SelectionCheck implements Cursor {
         requireSameAsInSql(row);
         if (isFirstRow) {
             // "Insert what is not there yet" begins with an empty collection.
-            risks.negated().forEach(program instanceof Program.Insert ? this::requireNoSlip : this::requireKnownAndHeld);
+            risks.negated()
+                    .forEach(program instanceof Program.Insert ? this::requireNoSlip : this::requireKnownAndHeld);
             risks.assignedFrom().forEach(this::requireNoSlip);
             isFirstRow = false;
         }
@@ -103,7 +104,9 @@ final class SelectionCheck implements Cursor {
     }
 
     private RuntimeException missingIsNotNull(NullTests tests, String effect, Row row) {
-        String operand = tests.first() instanceof Expression.Names path ? new Path(path.names()).toString() : Printer.print(tests.first());
+        String operand = tests.first() instanceof Expression.Names path
+                ? new Path(path.names()).toString()
+                : Printer.print(tests.first());
         return execution.error(
                 "a missing field is not NULL, and only that " + effect + " the document " + Json.write(row.id())
                         + "; write " + operand + " IS NOT NULL AND " + operand + " IS NOT MISSING, or " + operand
@@ -121,7 +124,8 @@ final class SelectionCheck implements Cursor {
             throw notHeld(term, "the caller may not read all of them", "with a credential that may");
         }
         UnknownCollection unknown = UnknownCollection.find(term, source, scope.limits.peer());
-        if (unknown != null) {
+        // An app may evict orphans before the first parent has arrived.
+        if (unknown != null && (isSynced || !unknown.nearest().isEmpty())) {
             throw execution.error(unknown.message(), term.at());
         }
         if (isSynced && !scope.limits.peer().holdsAll(name)) {

@@ -39,8 +39,13 @@ record UnknownCollection(String name, List<String> known) {
         return known.stream().anyMatch(other -> NearestName.isSlip(name, other));
     }
 
+    /** Returns the known collection that differs by a letter or two, or an empty string. */
+    String nearest() {
+        return NearestName.typo(name, known);
+    }
+
     String message() {
-        String nearest = NearestName.typo(name, known);
+        String nearest = nearest();
         return "a subquery reads the collection " + name + ", which has never had a document here"
                 + (nearest.isEmpty() ? "." : ", did you mean " + nearest + "?")
                 + " If the name is right, declare a field, as in FROM COLLECTION " + Path.of(name) + " (name REGISTER)";

@@ -3,8 +3,8 @@ package io.ibid.core.query.execution;
 import static io.ibid.core.query.preparation.WriteCheck.shown;
 
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.list.ListIntent;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.list.ListIntent;
 import io.ibid.core.query.cursor.Cursor;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.RefusedModification;

@@ -1,11 +1,11 @@
 package io.ibid.core.query.expression;
 
-import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.function.Comparison;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;

@@ -4,7 +4,6 @@ import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 import static io.ibid.core.error.ErrorCode.QUERY_INVALID;
 
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.query.expression.Warnings;
 import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.function.PeerFunction;
@@ -51,7 +50,11 @@ public final class Binder {
     private @Nullable String aggregateFreePlace;
     private boolean literalKeys;
 
-    Binder(Preparation preparation, List<Term> terms, @Nullable SubqueryPlanner subqueries, @Nullable OuterNames outer) {
+    Binder(
+            Preparation preparation,
+            List<Term> terms,
+            @Nullable SubqueryPlanner subqueries,
+            @Nullable OuterNames outer) {
         this.preparation = preparation;
         this.text = preparation.text();
         this.terms = terms;
@@ -163,7 +166,9 @@ public final class Binder {
 
     private Expression nullTest(Expression.IsNull test) {
         if (test.operand() instanceof Expression.Subquery) {
-            preparation.warnings().add("a subquery without a value is MISSING, not NULL; test it with IS MISSING or EXISTS");
+            preparation
+                    .warnings()
+                    .add("a subquery without a value is MISSING, not NULL; test it with IS MISSING or EXISTS");
         }
         preparation.addNullTest(test.operand());
         if (!preparation.takesMissingForNull()) {
@@ -228,8 +233,10 @@ public final class Binder {
         }
         for (Term term : terms) {
             if (head.equals(term.hiddenName())) {
-                preparation.warnings().add(head + " has the alias " + term.alias() + " here, so "
-                        + Path.of(names.toArray(new String[0])) + " is read as a field of that alias");
+                preparation
+                        .warnings()
+                        .add(head + " has the alias " + term.alias() + " here, so "
+                                + Path.of(names.toArray(new String[0])) + " is read as a field of that alias");
             }
         }
         Term owner = outer == null ? null : ownerOf(head);
@@ -436,8 +443,10 @@ public final class Binder {
                 if (literalKeys) {
                     throw error(QUERY_INVALID, "Cannot convert to a literal", names.at());
                 }
-                preparation.warnings().add("the key " + names.names().getFirst()
-                        + " is not quoted, so the value of the field with that name is used as the key");
+                preparation
+                        .warnings()
+                        .add("the key " + names.names().getFirst()
+                                + " is not quoted, so the value of the field with that name is used as the key");
             }
         }
     }

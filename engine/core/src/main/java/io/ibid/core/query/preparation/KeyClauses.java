@@ -1,7 +1,6 @@
 package io.ibid.core.query.preparation;
 
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.query.expression.Warnings;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Trees;
@@ -35,20 +34,18 @@ public final class KeyClauses {
         if (Trees.any(key, KeyClauses::readsRow)) {
             return;
         }
-        String mistake =
-                switch (key) {
-                    case Expression.Literal(int at, Value.Int(long position)) ->
-                        clause + " " + position + " names no column that can be a key, so it is a constant;"
-                                + " write the name of a field";
-                    case Expression.Literal(int at, Value.Text text) ->
-                        clause + " has a string as a key, which is a constant;"
-                                + " write the name of a field without quotes, or in backticks";
-                    case Expression.Parameter(int at, String name) ->
-                        clause + " :" + name + " is a constant; to name a field by an argument, write c[:" + name
-                                + "], where c is the name or alias of the collection";
-                    default ->
-                        clause + " has a constant key, which is the same for all rows; write the name of a field";
-                };
+        String mistake = switch (key) {
+            case Expression.Literal(int at, Value.Int(long position)) ->
+                clause + " " + position + " names no column that can be a key, so it is a constant;"
+                        + " write the name of a field";
+            case Expression.Literal(int at, Value.Text text) ->
+                clause + " has a string as a key, which is a constant;"
+                        + " write the name of a field without quotes, or in backticks";
+            case Expression.Parameter(int at, String name) ->
+                clause + " :" + name + " is a constant; to name a field by an argument, write c[:" + name
+                        + "], where c is the name or alias of the collection";
+            default -> clause + " has a constant key, which is the same for all rows; write the name of a field";
+        };
         if (preparation.isWriting()) {
             throw preparation.error(ErrorCode.QUERY_INVALID, mistake, key.at());
         }

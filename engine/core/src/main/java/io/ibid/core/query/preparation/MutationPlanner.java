@@ -2,7 +2,6 @@ package io.ibid.core.query.preparation;
 
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
-import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.query.access.Access;
 import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.access.RowRequirements;
@@ -21,6 +20,7 @@ import io.ibid.core.query.syntax.Command.Assignment;
 import io.ibid.core.query.syntax.Command.Step;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
+import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import java.util.ArrayList;

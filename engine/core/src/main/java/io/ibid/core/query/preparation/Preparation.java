@@ -4,8 +4,6 @@ import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 import static io.ibid.core.error.ErrorCode.QUERY_INVALID;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
-import java.util.function.Supplier;
-import java.util.Objects;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.expression.Compiled;
@@ -21,12 +19,12 @@ import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Turns a parsed statement into its program, and holds the state that the binder and the planners share. One use. */

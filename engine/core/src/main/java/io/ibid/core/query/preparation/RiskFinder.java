@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the {@link SelectionRisks} in the written clauses of one mutation, after they have been bound. One use. */
@@ -227,7 +226,8 @@ final class RiskFinder {
     }
 
     private static boolean isLiteral(Expression expression, Value value) {
-        return expression instanceof Expression.Literal literal && literal.value().equals(value);
+        return expression instanceof Expression.Literal literal
+                && literal.value().equals(value);
     }
 
     private void visitSubquery(Expression.Subquery subquery, Effect effect, boolean isAbsenceSeen) {
@@ -324,7 +324,8 @@ final class RiskFinder {
 
     /** Returns the field that an expression names, or null if it names none, or none of a certain term. */
     private @Nullable RiskyField fieldOf(Expression expression, boolean isLink) {
-        if (!(expression instanceof Expression.Names(int at, List<String> path)) || variables.contains(path.getFirst())) {
+        if (!(expression instanceof Expression.Names(int at, List<String> path))
+                || variables.contains(path.getFirst())) {
             return null;
         }
         for (List<Term> terms : levels.reversed()) {

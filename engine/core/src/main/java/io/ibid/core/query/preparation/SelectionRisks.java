@@ -5,7 +5,6 @@ import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.value.Path;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +43,11 @@ public record SelectionRisks(
     public record Exclusion(RiskyField field, Expression values) {}
 
     public boolean isEmpty() {
-        return condition == null && operands.isEmpty() && negated.isEmpty() && assignedFrom.isEmpty() && fields.isEmpty() && exclusions.isEmpty();
+        return condition == null
+                && operands.isEmpty()
+                && negated.isEmpty()
+                && assignedFrom.isEmpty()
+                && fields.isEmpty()
+                && exclusions.isEmpty();
     }
 }

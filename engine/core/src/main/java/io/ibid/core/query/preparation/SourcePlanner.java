@@ -14,7 +14,6 @@ import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Trees;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 

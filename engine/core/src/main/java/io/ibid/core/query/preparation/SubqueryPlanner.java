@@ -1,6 +1,5 @@
 package io.ibid.core.query.preparation;
 
-import java.util.Objects;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.syntax.Command;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Plans and numbers the subqueries of one statement, inner ones first. Lives as long as the planning. */
@@ -90,7 +90,8 @@ final class SubqueryPlanner {
         plans.putIfAbsent(written.at(), subquery);
         boolean isAsInSql = preparation.takesMissingForNull() && preparation.nullTestCount() > nullTests;
         int index = positions.computeIfAbsent(
-                new Identity(written.kind(), written.text(), subquery.outerPaths(), isAsInSql), identity -> planned.size());
+                new Identity(written.kind(), written.text(), subquery.outerPaths(), isAsInSql),
+                identity -> planned.size());
         if (index == planned.size()) {
             planned.add(subquery);
         }

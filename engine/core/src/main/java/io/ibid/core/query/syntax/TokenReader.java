@@ -26,7 +26,6 @@ final class TokenReader {
     /** The offset of the first integer literal beyond 64 bits, or -1. */
     private int longIntegerAt = -1;
 
-
     /** @param nestingMax the deepest nesting that the parsers may accept */
     TokenReader(String text, boolean withPlaces, int nestingMax) {
         this.nestingMax = nestingMax;

@@ -1,9 +1,5 @@
 package io.ibid.core.sync.status;
 
-import io.ibid.core.value.MalformedException;
-import io.ibid.core.store.record.StoreId;
-import io.ibid.core.sync.subscription.QueryKey;
-import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.PeerKey;
@@ -16,14 +12,18 @@ import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SyncReads;
 import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.Recipient;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.RemoteRights;
 import io.ibid.core.sync.progress.PeerProgress;
+import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.subscription.Priority;
+import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import java.time.Instant;
 import java.util.ArrayList;
