@@ -60,6 +60,14 @@ class ArgumentsAcceptanceTest extends OneInstance {
     }
 
     @Test
+    void a_number_that_is_not_finite_is_rejected_by_name() {
+        for (Object number : List.of(Double.NaN, Float.NEGATIVE_INFINITY, DittoCborSerializable.of(Double.NaN))) {
+            assertThatThrownBy(() -> Peers.insert(ditto, "a", Map.of("humidity", number)))
+                    .hasMessageContaining("`humidity` cannot be stored");
+        }
+    }
+
+    @Test
     void a_record_may_hold_what_the_api_has() throws Exception {
         Peers.await(ditto.getStore()
                 .execute(

@@ -16,7 +16,6 @@ public final class CborReader {
      */
     private static final int INITIAL_CAPACITY_MAX = 64;
 
-
     private final ByteReader in;
     private final boolean canonical;
     private final ParseBudget budget;

@@ -2,6 +2,7 @@ package io.ibid.server.auth;
 
 import static io.ibid.server.auth.Workplace.REFUSED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.DittoQueryResult;
 import io.ibid.server.auth.Workplace.UserApp;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the guide's pages on projects, invitation links and deleting an account. After the setup, only devices write. */
+/** Follows the guide's pages on projects, invitation links and deleting an account. Until the final clean-up, only devices write. */
 @Tag("slow")
 final class ProjectsGuideTest {
     private static final GuidePage PAGE = new GuidePage(Path.of("../../docs/guide/permission-recipes.md"));
@@ -162,7 +163,9 @@ final class ProjectsGuideTest {
         ann.assertForbidden(CREATE_ACCOUNT, about("ann"));
 
         Wait.until(() -> ada.rows(PAGE.block("SELECT DISTINCT m._id.user"), about("ann")), List.of("ann")::equals);
-        ada.deliver(PAGE.block("DELETE FROM projects"), about("ann"));
+        String cleanUp = PAGE.block("DELETE FROM projects");
+        assertThatThrownBy(() -> ada.deliver(cleanUp, about("ann"))).hasMessageContaining("may not hold all");
+        workplace.run(cleanUp.replace(":org", "'acme'").replace(":user", "'ann'"));
         assertThat(workplace.run(TITLES)).containsExactly("Bridge");
         assertThat(workplace.run("SELECT _id.user FROM members")).containsExactly("bob");
         assertThat(workplace.run("SELECT _id FROM invitations")).isEmpty();

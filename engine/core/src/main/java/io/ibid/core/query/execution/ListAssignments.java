@@ -15,8 +15,6 @@ import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.ElementNotes;
 import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.preparation.WriteCheck;
-import io.ibid.core.query.schema.Misfit;
-import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.query.schema.UnseenValues;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Trees;
@@ -162,36 +160,28 @@ record ListAssignments(Program.Update update, Source source, Scope scope) {
     }
 
     /**
-     * Returns whether a computed NULL or MISSING, which may be a member of the value, would remove an undeclared list,
-     * and then warns. Fails if the list is declared, or if the statement cannot see all that it would remove.
+     * Fails if a computed NULL or MISSING, which may be a member of the value, would remove a list, or something that the
+     * statement cannot see.
      */
-    boolean wouldRemoveList(DocumentId id, Path path, Expression operand, Value value) {
+    void requireNoListRemoved(DocumentId id, Path path, Expression operand, Value value) {
         if (!isComputed(operand)) {
-            return false;
+            return;
         }
         if (value instanceof Value.Struct object) {
             for (int i = 0; i < object.size(); i++) {
                 String name = object.name(i);
-                if (wouldRemoveList(id, path.child(name), sourceOfMember(operand, name), object.value(i))) {
-                    return true;
-                }
+                requireNoListRemoved(id, path.child(name), sourceOfMember(operand, name), object.value(i));
             }
         }
         Row stored = isAbsent(value) ? source.find(update.target().collection(), id, Typing.ofMapAt(path)) : null;
         if (stored == null) {
-            return false;
+            return;
         }
         Path list = firstList(path, stored.field(path));
-        if (list == null) {
-            requireNothingUnseen(stored, path, value);
-            return false;
-        }
-        if (update.typing().isList(list)) {
+        if (list != null) {
             throw notAnArray(list, value);
         }
-        Misfit misfit = Misfit.ofCrdtType(list.toString(), stored.field(list), FieldType.MAP, ShapeKind.REGISTER);
-        scope.hidden(stored, misfit.withConsequence("the document was not updated"));
-        return true;
+        requireNothingUnseen(stored, path, value);
     }
 
     private void requireNothingUnseen(Row document, Path path, Value absent) {

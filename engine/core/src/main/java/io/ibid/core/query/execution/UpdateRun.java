@@ -87,11 +87,8 @@ final class UpdateRun {
                 scope.elementNotes = notesOutsideLists;
                 DocumentUpdate document = evaluate(execution.current());
                 scope.elementNotes = null;
-                if (document != null) {
-                    check(document);
-                    writes.submit(
-                            () -> write(document), () -> PendingWrites.bytesOf(document.id, document.modifications));
-                }
+                check(document);
+                writes.submit(() -> write(document), () -> PendingWrites.bytesOf(document.id, document.modifications));
             }
         }
         writes.flush();
@@ -117,8 +114,7 @@ final class UpdateRun {
         return change.path().resolve(execution.arguments, execution.text);
     }
 
-    /** Returns null if the document must stay as it is, because it would lose an undeclared list. */
-    private @Nullable DocumentUpdate evaluate(Row row) {
+    private DocumentUpdate evaluate(Row row) {
         Program.Copies copies = update.copies();
         DocumentUpdate document = copies == null
                 ? new DocumentUpdate(row.documentId(), update.typing(), Value.Array.EMPTY)
@@ -142,9 +138,7 @@ final class UpdateRun {
                                 .withTyping(update.typing().declaringList(path)));
             } else {
                 Value value = counters.evaluate(path, operand, () -> find(document.id));
-                if (lists.wouldRemoveList(document.id, path, operand.expression(), value)) {
-                    return null;
-                }
+                lists.requireNoListRemoved(document.id, path, operand.expression(), value);
                 if (staysMissing(document.id, path, value)) {
                     scope.warnings().count("SET " + path + " to MISSING changed nothing");
                     continue;

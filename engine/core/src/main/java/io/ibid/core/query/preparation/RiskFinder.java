@@ -13,7 +13,6 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the {@link SelectionRisks} in the written clauses of one mutation, after they have been bound. One use. */
