@@ -1,5 +1,6 @@
 package io.ibid;
 
+import io.ibid.peer.sdk.Sandbox;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.legacy.DittoIdentity;
@@ -41,6 +42,7 @@ public final class DittoAuthenticator {
     private final HostedSync sync;
     private final LoginStatus loginStatus;
     private final Stages stages;
+    private final Sandbox sandbox = Sandbox.current();
     private final Set<Thread> loginThreads = Collections.synchronizedSet(new HashSet<>());
     private final Watches watches;
     private final Supplier<Ditto> ditto;
@@ -259,6 +261,10 @@ public final class DittoAuthenticator {
     }
 
     private LoginResult attempt(String token, DittoAuthenticationProvider provider) {
+        if (sandbox.whyOffline() != null) {
+            String code = ErrorCode.AUTHENTICATION_FAILED.text();
+            return new LoginResult(null, DittoException.of(code, "Cannot log in: " + sandbox.whyOffline(), null));
+        }
         return switch (logins.attempt(server, new Logins.Secret(provider.rawValue(), token))) {
             case LoginOutcome.Accepted accepted -> {
                 IbidException failure = logins.awaitApplied();

@@ -1,5 +1,6 @@
 package io.ibid;
 
+import io.ibid.peer.sdk.Sandbox;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.settings.Parameters;
@@ -173,6 +174,6 @@ public final class DittoFactory {
         Path directory = AppDirectory.resolve(
                 Host.current().rootDirectory(), config.getDatabaseId(), config.getPersistenceDirectory());
         DittoEncryptionKey key = config.getEncryptionKey();
-        return DatabaseOptions.peer(directory, config.getDatabaseId()).encryptedWith(key == null ? null : key.key());
+        return DatabaseOptions.peer(Sandbox.current().directory().apply(directory), config.getDatabaseId()).encryptedWith(key == null ? null : key.key());
     }
 }

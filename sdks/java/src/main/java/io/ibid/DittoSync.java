@@ -1,5 +1,6 @@
 package io.ibid;
 
+import io.ibid.peer.sdk.Sandbox;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.subscription.Priority;
@@ -36,6 +37,7 @@ public final class DittoSync {
     private final HostedSync hosted;
     private final @Nullable DittoAuthenticator auth;
     private final Arrivals arrivals;
+    private final Sandbox sandbox = Sandbox.current();
     private final Set<DittoSyncSubscription> subscriptions = ConcurrentHashMap.newKeySet();
 
     DittoSync(OpenDatabase database, Stages stages, HostedSync hosted, @Nullable DittoAuthenticator auth) {
@@ -60,6 +62,10 @@ public final class DittoSync {
             throw Closed.error(database.databaseId());
         }
         if (isActive()) {
+            return;
+        }
+        if (sandbox.whyOffline() != null) {
+            SdkLog.LOG.warn("Sync does not start: {}", sandbox.whyOffline());
             return;
         }
         boolean hasHandler = auth != null && auth.getExpirationHandler() != null;

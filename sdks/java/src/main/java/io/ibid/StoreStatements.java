@@ -1,5 +1,6 @@
 package io.ibid;
 
+import io.ibid.peer.sdk.ForeignTransactions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
@@ -61,6 +62,7 @@ final class StoreStatements {
     <R> CompletableFuture<R> submit(
             String query, @Nullable Map<String, ?> arguments, Stages.Continuation<DittoQueryResult, R> then) {
         Objects.requireNonNull(query, "query");
+        refuseForeignTransaction(query);
         Value.Struct values;
         try {
             values = Values.arguments(arguments);
@@ -188,7 +190,17 @@ final class StoreStatements {
 
     /** Runs a statement, and blocks the calling thread. */
     DittoQueryResult run(String query, @Nullable Map<String, ?> arguments) throws DittoException {
+        refuseForeignTransaction(query);
         return runOffMainThread(query, Values.arguments(arguments));
+    }
+
+    /** An asynchronous call throws too, because a failed stage would not roll the foreign transaction back. */
+    private void refuseForeignTransaction(String query) {
+        try {
+            ForeignTransactions.refuseWrite(database, query);
+        } catch (IbidException e) {
+            throw DittoException.of(e);
+        }
     }
 
     private DittoQueryResult runOffMainThread(String query, Value.Struct arguments) {

@@ -1,5 +1,6 @@
 package io.ibid.legacy;
 
+import io.ibid.peer.sdk.ForeignTransactions;
 import io.ibid.DittoBlockingStore;
 import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.execution.Result;
@@ -50,6 +51,7 @@ final class Engine implements Runner {
     @Override
     public Outcome run(String statement, Value.Struct arguments) {
         return translated(() -> {
+            ForeignTransactions.refuseWrite(database, statement);
             try (Execution execution = database.execute(statement, arguments, ExecuteOptions.FLEXIBLE)) {
                 Outcome outcome = new Outcome(execution.rest(), execution.mutatedIds());
                 logIfWritten(statement, execution.mutatedIds(), execution.warnings());
@@ -67,7 +69,10 @@ final class Engine implements Runner {
 
     @Override
     public <T> T together(Function<Runner, T> work) {
-        return together(TransactionOptions.STANDARD, work);
+        return translated(() -> {
+            ForeignTransactions.refuseWrite();
+            return together(TransactionOptions.STANDARD, work);
+        });
     }
 
     <T> T together(TransactionOptions how, Function<Runner, T> work) {

@@ -28,26 +28,26 @@ final class ConfiguredDatabase {
     private final DittoAuthenticator.@Nullable ExpirationHandler login;
 
     /** @param handler the application's bean, if it has one */
-    ConfiguredDatabase(IbidProperties properties, DittoAuthenticator.@Nullable ExpirationHandler handler) {
+    ConfiguredDatabase(IbidProperties properties, boolean startsSync, DittoAuthenticator.@Nullable ExpirationHandler handler) {
         require(!properties.database().isEmpty(), "ibid.database is not set; give it the id of the database");
         require(
                 handler == null || !properties.login().isSet(),
                 "Both ibid.login.token and an ExpirationHandler bean would log in; remove one");
-        requireResolved(properties);
+        requireResolved(properties, startsSync);
         this.properties = properties;
         this.login = properties.login().isSet() ? handler(properties.login()) : handler;
         require(
                 login != null
                         || !properties.server().isSet()
-                        || !properties.sync().autoStart(),
+                        || !startsSync,
                 "ibid.server.url needs ibid.login.token, or a DittoAuthenticator.ExpirationHandler bean");
     }
 
     /** Spring binds the placeholder of an unset variable as text. A test that does not sync needs no login. */
-    private static void requireResolved(IbidProperties properties) {
+    private static void requireResolved(IbidProperties properties, boolean startsSync) {
         requireResolved("ibid.database", properties.database());
         requireResolved("ibid.directory", properties.directory());
-        if (properties.sync().autoStart()) {
+        if (startsSync) {
             requireResolved("ibid.login.token", properties.login().token());
             requireResolved("ibid.login.provider", properties.login().provider());
             properties.subscriptions().forEach(query -> requireResolved("ibid.subscriptions", query));
@@ -72,12 +72,10 @@ final class ConfiguredDatabase {
                 .thenRun(() -> {});
     }
 
-    DittoConfig.Builder config(@Nullable TemporaryDirectory temporary) {
+    DittoConfig.Builder config() {
         DittoConfig.Builder config = new DittoConfig.Builder(properties.database());
         if (!properties.directory().isEmpty()) {
             config.persistenceDirectory(properties.directory());
-        } else if (temporary != null) {
-            config.persistenceDirectory(temporary.path());
         }
         if (properties.server().isSet()) {
             config.serverConnect(properties.server().url())
@@ -85,22 +83,11 @@ final class ConfiguredDatabase {
         } else if (!properties.peers().sharedKey().isEmpty()) {
             config.smallPeersOnlyConnect(properties.peers().sharedKey());
         }
-        // Spring gives the variable IBID_SETTINGS_A_B the key a.b.
-        properties
-                .settings()
-                .forEach((name, text) -> config.systemParameter(name.replaceAll("[-.]", "_"), setting(text)));
+        SettingProperties.parse(properties.settings()).forEach(config::systemParameter);
         if (properties.schema() != null) {
             config.systemParameter("schema", text(properties.schema()));
         }
         return config;
-    }
-
-    private static @Nullable Object setting(String text) {
-        try {
-            return PlainValues.of(PlainValues.parseJson(text));
-        } catch (MalformedException notJson) {
-            return text;
-        }
     }
 
     private static String text(Resource schema) {

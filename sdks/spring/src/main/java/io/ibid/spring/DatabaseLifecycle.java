@@ -7,8 +7,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Owns the database: starts its sync after all beans are ready, and delivers the last changes before closing it. The
- * {@link Ditto} bean depends on this one, so Spring destroys the beans that use the database before {@link #close}.
+ * Owns the database: starts its sync after all beans are ready, and delivers the last changes before closing it.
+ * {@link FinalClosing} calls {@link #close}.
  */
 final class DatabaseLifecycle implements SmartLifecycle, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseLifecycle.class);

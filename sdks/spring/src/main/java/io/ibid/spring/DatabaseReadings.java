@@ -1,5 +1,6 @@
 package io.ibid.spring;
 
+import java.util.stream.Collectors;
 import io.ibid.Ditto;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +46,13 @@ final class DatabaseReadings {
         return ditto.store.execute("SELECT cause, message, remedy FROM system:sync_diagnosis").getItems().stream()
                 .<Map<String, Object>>map(row -> new LinkedHashMap<>(row.getValue()))
                 .toList();
+    }
+
+    /** Returns one counter of each known peer, by its key. */
+    Map<String, Long> byPeer(String field) {
+        return ditto.store.execute("SELECT _id, " + field + " AS n FROM system:sync_peers").getItems().stream()
+                .map(row -> row.getValue())
+                .collect(Collectors.toMap(row -> row.get("_id").asString(), row -> row.get("n").asLong(), Long::sum));
     }
 
     long sum(String field, String source) {

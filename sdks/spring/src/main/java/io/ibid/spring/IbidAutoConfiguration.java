@@ -1,5 +1,7 @@
 package io.ibid.spring;
 
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import io.ibid.peer.sdk.Sandbox;
 import io.ibid.Ditto;
 import io.ibid.DittoAuthenticator;
 import io.ibid.DittoConfig;
@@ -31,6 +33,12 @@ import tools.jackson.databind.json.JsonMapper;
 @AutoConfiguration(afterName = "org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration")
 @EnableConfigurationProperties(IbidProperties.class)
 public final class IbidAutoConfiguration {
+    /** Runs before any bean of the application can write, also if beans are lazy. */
+    @Bean
+    static BeanFactoryPostProcessor ibidTransactionGuard() {
+        return beans -> SpringTransactions.detect();
+    }
+
     // The conditions of these classes depend on their order.
 
     @ConditionalOnBean(Ditto.class)
@@ -56,11 +64,16 @@ public final class IbidAutoConfiguration {
     static final class Mapping {
         @Bean
         ContextMapper.Choice ibidMapperChoice(IbidProperties properties, ObjectProvider<JsonMapper> mappers) {
-            if (!properties.useApplicationMapper()) {
+            if (Boolean.FALSE.equals(properties.useApplicationMapper())) {
                 return ContextMapper.Choice.SDK;
             }
             JsonMapper mapper = mappers.getObject();
             PropertyNamingStrategy naming = mapper.serializationConfig().getPropertyNamingStrategy();
+            IbidProperties.require(
+                    naming == null || properties.useApplicationMapper() != null,
+                    "The application's JsonMapper has a naming strategy, which would rename the stored fields."
+                            + " Set ibid.use-application-mapper=true if your documents have those names,"
+                            + " or to false to store the names of your classes");
             return new ContextMapper.Choice(
                     new Jackson3Mapper(mapper),
                     "a JsonMapper with the naming %s and the modules %s"
@@ -79,24 +92,35 @@ public final class IbidAutoConfiguration {
     @Order(3)
     static final class Database {
         @Bean
-        ContextMapper ibidMapper(ContextMapper.@Nullable Choice choice) {
-            return new ContextMapper(choice == null ? ContextMapper.Choice.SDK : choice);
+        static FinalClosing ibidClosing() {
+            return new FinalClosing();
         }
 
-        @Bean
+        @Bean(destroyMethod = "")
+        ContextMapper ibidMapper(ContextMapper.@Nullable Choice choice, FinalClosing closing) {
+            ContextMapper mapper = new ContextMapper(choice == null ? ContextMapper.Choice.SDK : choice);
+            closing.add(mapper::close);
+            return mapper;
+        }
+
+        @Bean(destroyMethod = "")
         @DependsOn("ibidMapper")
         DatabaseLifecycle ibidDatabase(
                 ConfigurableApplicationContext context,
                 IbidProperties properties,
-                @Nullable TemporaryDirectory temporary,
+                FinalClosing closing,
+                @Nullable TestSandbox test,
                 ObjectProvider<DittoConfigCustomizer> customizers,
                 DittoAuthenticator.@Nullable ExpirationHandler login) {
-            ConfiguredDatabase database = new ConfiguredDatabase(properties, login);
-            DittoConfig.Builder config = database.config(temporary);
+            boolean startsSync = properties.sync().autoStart() && Sandbox.current().whyOffline() == null;
+            ConfiguredDatabase database = new ConfiguredDatabase(properties, startsSync, login);
+            DittoConfig.Builder config = database.config();
             customizers.orderedStream().forEach(customizer -> customizer.customize(config));
             Ditto ditto = database.open(config.build());
-            boolean isTemporary = temporary != null && properties.directory().isEmpty();
-            return new DatabaseLifecycle(ditto, properties.sync(), isTemporary, context::isClosed);
+            boolean isTemporary = test != null && test.isTemporary(ditto.getAbsolutePersistenceDirectory());
+            DatabaseLifecycle lifecycle = new DatabaseLifecycle(ditto, properties.sync(), isTemporary, context::isClosed);
+            closing.add(lifecycle::close);
+            return lifecycle;
         }
 
         @Bean(destroyMethod = "")

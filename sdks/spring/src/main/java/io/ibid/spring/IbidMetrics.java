@@ -43,16 +43,19 @@ public final class IbidMetrics implements MeterBinder {
                                 .baseUnit(BaseUnits.BYTES))
                 .forEach(gauge -> gauge.register(registry));
         Stream.of(
-                        counter("ibid.statements", "The finished statements", "requestsCompleted", "system:vitals"),
-                        counter("ibid.sync.sent", "The data sent to known peers", "sent", "system:sync_peers")
-                                .baseUnit(BaseUnits.BYTES),
-                        counter(
-                                        "ibid.sync.received",
-                                        "The data received from known peers",
-                                        "received",
-                                        "system:sync_peers")
-                                .baseUnit(BaseUnits.BYTES))
+counter("ibid.statements", "The finished statements", () -> readings.sum("requestsCompleted", "system:vitals")),
+counter("ibid.sync.sent", "The data sent to remote peers", traffic("sent")).baseUnit(BaseUnits.BYTES),
+counter("ibid.sync.received", "The data received from remote peers", traffic("received")).baseUnit(BaseUnits.BYTES))
                 .forEach(counter -> counter.register(registry));
+    }
+
+    private LongSupplier traffic(String field) {
+        PeerTraffic traffic = new PeerTraffic();
+        return () -> {
+            synchronized (traffic) { // an older reading must not follow a newer one
+                return traffic.update(readings.byPeer(field));
+            }
+        };
     }
 
     private Gauge.Builder<Ditto> gauge(String name, String description, LongSupplier value) {
@@ -61,8 +64,8 @@ public final class IbidMetrics implements MeterBinder {
                 .tag("database", databaseId);
     }
 
-    private FunctionCounter.Builder<Ditto> counter(String name, String description, String field, String source) {
-        return FunctionCounter.builder(name, ditto, whileOpen(() -> readings.sum(field, source)))
+    private FunctionCounter.Builder<Ditto> counter(String name, String description, LongSupplier value) {
+        return FunctionCounter.builder(name, ditto, whileOpen(value))
                 .description(description)
                 .tag("database", databaseId);
     }

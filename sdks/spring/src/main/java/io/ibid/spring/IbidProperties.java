@@ -16,11 +16,12 @@ import org.springframework.core.io.Resource;
  * The properties {@code ibid.*}. An empty text counts as absent, so that a profile can remove a value.
  *
  * @param database Id of the database, which all peers that sync with each other share.
- * @param directory Directory of the data. The default is ditto-DATABASE, and in a test a temporary directory.
+ * @param directory Directory of the data. The default is ditto-DATABASE. A test gets a temporary one, unless it sets this itself.
  * @param schema Location of the schema, such as classpath:schema.dql or file:schema.dql.
  * @param subscriptions Queries for the documents to receive. A comma does not separate them.
  * @param settings System parameters by name, each as JSON or as plain text.
- * @param useApplicationMapper Whether the application's JsonMapper converts arguments and results.
+ * @param useApplicationMapper Whether the application's JsonMapper converts arguments and results. It does by default,
+ *     but one with a naming strategy needs this property.
  */
 @ConfigurationProperties(prefix = "ibid", ignoreUnknownFields = false)
 public record IbidProperties(
@@ -29,7 +30,7 @@ public record IbidProperties(
         @Nullable Resource schema,
         @DefaultValue @Delimiter(Delimiter.NONE) List<String> subscriptions,
         @DefaultValue Map<String, String> settings,
-        @DefaultValue("true") boolean useApplicationMapper,
+        @Nullable Boolean useApplicationMapper,
         @DefaultValue Server server,
         @DefaultValue Login login,
         @DefaultValue Peers peers,
@@ -125,7 +126,7 @@ public record IbidProperties(
     /**
      * The start and the end of sync.
      *
-     * @param autoStart Whether sync starts with the application.
+     * @param autoStart Whether sync starts with the application. A test must set this itself.
      * @param shutdownTimeout How long a shutdown waits for changes that are on their way to the server or a peer.
      */
     public record Sync(

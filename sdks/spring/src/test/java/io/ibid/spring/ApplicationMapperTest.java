@@ -95,7 +95,7 @@ final class ApplicationMapperTest {
 
     @SpringBootTest(
             classes = App.class,
-            properties = {"ibid.database=shop", SNAKE_CASE})
+            properties = {"ibid.database=shop", SNAKE_CASE, "ibid.use-application-mapper=true", "ibid.sync.auto-start=true"})
     static final class Snake {}
 
     @SpringBootTest(classes = App.class, properties = "ibid.database=shop")
@@ -234,6 +234,11 @@ final class ApplicationMapperTest {
         assertThat(database(SNAKE)).isSameAs(snake);
         assertThat(json(new Circle(1))).contains("outer_radius");
         assertThat(snake.sync.isActive()).isTrue();
+    }
+
+    @Test
+    void a_naming_strategy_stops_the_start_until_the_application_chooses(@TempDir Path folder) {
+        runner(folder).withPropertyValues(SNAKE_CASE).run(context -> assertThat(context).getFailure().hasMessageContaining("ibid.use-application-mapper=true"));
     }
 
     @Test

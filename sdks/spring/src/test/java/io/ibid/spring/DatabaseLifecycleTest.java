@@ -2,6 +2,9 @@ package io.ibid.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.beans.factory.ObjectProvider;
+import java.util.List;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -93,6 +96,21 @@ final class DatabaseLifecycleTest {
         });
     }
 
+    record LookingWriter(ObjectProvider<Ditto> database) {
+        @PreDestroy
+        void write() {
+            new LastWriter(database.getObject()).write();
+        }
+    }
+
+    @Test
+    void the_writes_of_a_destroyed_bean_that_looks_the_database_up_are_delivered() {
+        receiver().run(receiver -> {
+            app("sender", "ibid.peers.connect=" + address).withBean(LookingWriter.class).run(sender -> assertThat(sender).hasNotFailed());
+            assertDeliveredTo(receiver);
+        });
+    }
+
     @Test
     void a_shutdown_reaches_a_peer_that_has_just_returned() {
         sender().run(sender -> {
@@ -123,7 +141,7 @@ final class DatabaseLifecycleTest {
     @Test
     void a_temporary_database_closes_without_a_warning() {
         offline()
-                .withBean(TemporaryDirectory.class)
+                .withInitializer(context -> ((GenericApplicationContext) context).registerBean(TestSandbox.class, () -> new TestSandbox(new TestProperties(context.getEnvironment(), List.of()), context.getBeanFactory())))
                 .withPropertyValues("ibid.directory=", "ibid.sync.auto-start=false", "ibid.login.token=${UNSET}")
                 .run(context -> assertThat(context).hasNotFailed());
         assertThat(warnings.list).isEmpty();

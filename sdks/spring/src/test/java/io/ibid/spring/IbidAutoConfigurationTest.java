@@ -3,6 +3,7 @@ package io.ibid.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Map;
 import io.ibid.Ditto;
 import io.ibid.DittoAuthenticator;
 import io.ibid.DittoConfig;
@@ -110,6 +111,22 @@ final class IbidAutoConfigurationTest {
         app(properties.replace("SERVER", absentServer()).split(";"))
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining(message));
         DittoFactory.deleteStore("notes", folder.resolve("app")); // fails if the database is still open
+    }
+
+    @Test
+    void an_object_is_set_by_its_fields() {
+        app("settings.user_collection_sync_scopes.myDrafts=LocalPeerOnly", "settings.user-collection-sync-scopes.my_logs=BigPeerOnly", "settings.dql.strict.mode=true")
+                .run(context -> assertThat(context.getBean(Ditto.class).getConfig().getSystemParameters())
+                        .isEqualTo(Map.of("user_collection_sync_scopes", Map.of("myDrafts", "LocalPeerOnly", "my_logs", "BigPeerOnly"), "dql_strict_mode", true)));
+    }
+
+    @Test
+    void the_traffic_of_a_forgotten_peer_stays_counted() {
+        PeerTraffic traffic = new PeerTraffic();
+
+        assertThat(traffic.update(Map.of("a", 100L, "b", 50L))).isEqualTo(150);
+        assertThat(traffic.update(Map.of("b", 60L))).isEqualTo(160);
+        assertThat(traffic.update(Map.of("a", 5L, "b", 1L))).isEqualTo(166);
     }
 
     @Test

@@ -9,11 +9,8 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 
-/**
- * Gives each context of Spring's tests a {@link TemporaryDirectory}. Spring keeps those contexts open, so they cannot share a
- * directory. Only {@code spring-test} loads this class.
- */
-final class TemporaryDirectoryCustomizerFactory implements ContextCustomizerFactory {
+/** Gives each context of Spring's tests a {@link TestSandbox}. Only {@code spring-test} loads this class. */
+final class TestSandboxCustomizerFactory implements ContextCustomizerFactory {
     @Override
     public ContextCustomizer createContextCustomizer(Class<?> tests, List<ContextConfigurationAttributes> attributes) {
         return new Customizer();
@@ -23,10 +20,11 @@ final class TemporaryDirectoryCustomizerFactory implements ContextCustomizerFact
     private record Customizer() implements ContextCustomizer {
         @Override
         public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-            RootBeanDefinition directory = new RootBeanDefinition(TemporaryDirectory.class);
-            directory.setLazyInit(true);
-            ((BeanDefinitionRegistry) context.getBeanFactory())
-                    .registerBeanDefinition("ibidTemporaryDirectory", directory);
+            TestProperties properties = new TestProperties(context.getEnvironment(), List.of(configuration.getActiveProfiles()));
+            RootBeanDefinition sandbox = new RootBeanDefinition(TestSandbox.class);
+            sandbox.getConstructorArgumentValues().addGenericArgumentValue(properties);
+            sandbox.getConstructorArgumentValues().addGenericArgumentValue(context.getBeanFactory());
+            ((BeanDefinitionRegistry) context.getBeanFactory()).registerBeanDefinition("ibidTestSandbox", sandbox);
         }
     }
 }
