@@ -65,6 +65,33 @@ def test_a_plain_function_is_no_transaction_without_asyncio(store: Store) -> Non
 
 
 @pytest.mark.parametrize("has_begun", [False, True])
+def test_result_does_not_deadlock_with_another_task(store: Store, has_begun: bool) -> None:
+    begun, resume = asyncio.Event(), asyncio.Event()
+
+    async def write() -> None:
+        async with store.transaction() as transaction:
+            begun.set()
+            await resume.wait()
+            await transaction.execute(INSERT, {"id": 1})
+
+    async def main() -> None:
+        earlier = store.execute(INSERT, {"id": 0})
+        writer = asyncio.create_task(write())
+        await (begun.wait() if has_begun else asyncio.sleep(0))
+        earlier.result()
+        assert len(store.execute(ALL).result()) == 1
+        queued = [store.execute(f"/* a */ -- b\n {INSERT}", {"id": 2}), store.execute(ALL)]
+        for statement in queued:
+            with pytest.raises(DittoError, match="another task"):
+                statement.result(timeout=30)
+        resume.set()
+        await writer
+        assert len(queued[1].result()) == 3
+
+    asyncio.run(main())
+
+
+@pytest.mark.parametrize("has_begun", [False, True])
 def test_a_blocking_call_does_not_deadlock_with_another_task(store: Store, has_begun: bool) -> None:
     begun, resume = asyncio.Event(), asyncio.Event()
 

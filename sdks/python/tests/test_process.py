@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from ibid import Ditto, DittoConfig, Store
+from ibid import Ditto, DittoConfig, DittoError, Store
 
 INSERT = "INSERT INTO cars DOCUMENTS ({})"
 LIMIT = 100
@@ -97,6 +97,19 @@ def test_a_fork_gets_an_error_and_does_not_disturb_its_parent(tmp_path: Path) ->
         """,
     )
     assert (ended.returncode, ended.stdout.count('get_context("spawn")')) == (0, 4), ended.stderr
+
+
+def test_a_database_without_a_variable_can_be_found_and_closed(tmp_path: Path) -> None:
+    config = DittoConfig("notebook", persistence_directory=tmp_path)
+    Ditto.open_sync(config).store.execute_sync(INSERT)
+    with pytest.raises(DittoError, match=r"Ditto\.instances\(\).*lifespan"):
+        Ditto.open_sync(config)
+
+    for ditto in Ditto.instances():
+        ditto.close().result()
+    assert Ditto.instances() == []
+    with Ditto.open(config) as ditto:
+        assert len(ditto.store.execute_sync("SELECT * FROM cars")) == 1
 
 
 def test_the_log_reaches_logging_up_to_its_last_line(tmp_path: Path) -> None:

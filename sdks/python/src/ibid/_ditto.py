@@ -12,7 +12,7 @@ from ._auth import Authenticator
 from ._callbacks import running_loop
 from ._config import DittoConfig, checked
 from ._device import DiskUsage, SmallPeerInfo
-from ._errors import DittoError
+from ._errors import DittoError, ErrorCode
 from ._native import library
 from ._observer import KEEP_MANY, Observer
 from ._pending import Pending
@@ -23,6 +23,8 @@ from ._records import from_fields, to_fields
 from ._store import Store
 from ._sync import Sync
 from ._transport import DittoTransportConfig, TransportCondition
+
+_instances: dict[Ditto, None] = {}
 
 
 class Ditto(SnakeCaseProperties):
@@ -39,6 +41,8 @@ class Ditto(SnakeCaseProperties):
         self.presence = Presence(queue)
         self.small_peer_info = SmallPeerInfo(queue)
         self.disk_usage = DiskUsage(queue)
+        _instances[self] = None
+        queue._closed._on_done(lambda: _instances.pop(self))
 
     @staticmethod
     def open(config: DittoConfig | None = None) -> Opening:
@@ -49,6 +53,11 @@ class Ditto(SnakeCaseProperties):
     def open_sync(config: DittoConfig | None = None) -> Ditto:
         """Opens a database, and blocks until it is open."""
         return Ditto.open(config).result()
+
+    @staticmethod
+    def instances() -> list[Ditto]:
+        """Returns the open databases of this process, including those that no variable refers to."""
+        return [ditto for ditto in _instances.copy() if not ditto.is_closed]
 
     @staticmethod
     def delete_store(config: DittoConfig) -> Pending[None]:
@@ -146,6 +155,16 @@ class Ditto(SnakeCaseProperties):
         await self.close()
 
 
+def _with_remedy(error: Exception) -> Exception:
+    """Explains the usual ways in which a program opens its folder twice."""
+    if not isinstance(error, DittoError) or error.code != ErrorCode.STORE_PERSISTENCE_DIRECTORY_LOCKED:
+        return error
+    remedy = "If a web server reloads or has workers, open the database in its lifespan, and not at a module's top level"
+    if Ditto.instances():
+        remedy = f"In a notebook, first run `for ditto in Ditto.instances(): ditto.close().result()`. {remedy}"
+    return DittoError(error.code, f"{error.message}. {remedy}")
+
+
 class Opening(Pending[Ditto]):
     """A database that is opening. A `with` or `async with` block waits for it, and closes it at its end."""
 
@@ -170,7 +189,7 @@ class Opening(Pending[Ditto]):
             self._settle(Ditto(self._queue, config, reply.result()))
         except Exception as error:
             self._queue.close()
-            self._settle(None, error.with_traceback(None))
+            self._settle(None, _with_remedy(error.with_traceback(None)))
 
     def result(self, timeout: float | None = None) -> Ditto:
         """Blocks until the database is open."""

@@ -38,6 +38,9 @@ class Pending(Coroutine[Any, Any, T], Generic[T]):
     # Stops the work, and returns whether no outcome will come. Without it, a cancellation only ends the waiting.
     _stop: Callable[[], bool] | None = None
 
+    # Raises an error if blocking would keep the call from ending.
+    _reject_deadlock: Callable[[], None] | None = None
+
     # These are set if a task has this object as its coroutine.
     _steps: Generator[Any, None, T] | None = None
     _task: asyncio.Task[Any] | None = None
@@ -145,6 +148,8 @@ class Pending(Coroutine[Any, Any, T], Generic[T]):
 
     def _block(self, seconds: float) -> bool:
         reject_fork()
+        if self._reject_deadlock is not None:
+            self._reject_deadlock()
         deadline = time.monotonic() + seconds
         gate = threading.Lock()
         gate.acquire()

@@ -18,6 +18,7 @@ from ._transaction import (
     Transaction,
     TransactionCompletionAction,
     TransactionScope,
+    guard_against_deadlock,
     is_nested,
     result_beside_writer,
     would_stall_writer,
@@ -44,8 +45,11 @@ class Store:
 
         Statements take effect in the order of their calls, even if they are not awaited.
         """
-        statement = self._start(query, arguments, nested=is_nested(self._queue), is_blocking=False)
+        nested = is_nested(self._queue)
+        statement = self._start(query, arguments, nested=nested, is_blocking=False)
         if not statement.done():
+            if not nested:
+                guard_against_deadlock(self._queue, query, statement)
             self._unfinished.add(statement)
             statement._on_done(functools.partial(self._unfinished.remove, statement))
         return statement

@@ -8,6 +8,7 @@ import contextvars
 import dataclasses
 import enum
 import math
+import re
 from collections.abc import Callable, Iterator
 from typing import Any, TypeVar
 
@@ -25,6 +26,10 @@ _writers: contextvars.ContextVar[tuple[Transaction, ...]] = contextvars.ContextV
 
 # The read-write transactions that cannot end unless their event loop runs, in the order in which they get the lock.
 _loops: dict[TransactionScope, asyncio.AbstractEventLoop] = {}
+
+# The start of a statement that waits for the write lock, after any comments.
+_GAP = r"(?:\s|--[^\n]*(?:\n|\Z)|/\*(?:(?!\*/).)*\*/)*"
+_WRITE = re.compile(rf"{_GAP}(?:PROFILE{_GAP})?(?:INSERT|UPDATE|DELETE|EVICT|TOMBSTONE|CREATE|DROP)\b", re.I | re.S)
 
 
 def is_nested(queue: Queue) -> bool:
@@ -47,6 +52,29 @@ def would_stall_writer(queue: Queue) -> bool:
             scope._begin._block(math.inf)
             return True
     return False
+
+
+def guard_against_deadlock(queue: Queue, query: str, statement: Pending[Any]) -> None:
+    """Makes `result` fail if it would stop the event loop of a transaction that the statement waits for.
+
+    A write waits for the transactions that have begun before it, and any later statement waits for that write.
+    """
+    earlier = [scope for scope in _loops.copy() if scope._queue is queue]
+    if earlier and _WRITE.match(query):
+        for scope in earlier:
+            scope._delays_statements = True
+    awaited = [scope for scope in earlier if scope._delays_statements]
+
+    def reject() -> None:
+        if (loop := running_loop()) and any(_loops.get(scope) is loop for scope in awaited):
+            raise DittoError(
+                ErrorCode.QUERY_EXECUTION,
+                "result() would block an event loop on which another task has a transaction; use `await`. "
+                "The statement still runs after that transaction",
+            )
+
+    if awaited:
+        statement._reject_deadlock = reject
 
 
 def result_beside_writer(call: Pending[T]) -> T:
@@ -150,6 +178,7 @@ class TransactionScope:
         self._hint = hint
         self._is_read_only = is_read_only
         self._begin: Pending[Transaction] | None = None
+        self._delays_statements = False  # whether a write has been sent that waits for this transaction
 
     def __enter__(self) -> Transaction:
         stalls = would_stall_writer(self._queue)
