@@ -115,11 +115,9 @@ internal sealed class JsonTests : Fixture
         await Rejects(JsonElement.Parse("1e999"), "1e999");
         await Throws<DittoQueryArgumentsInvalidException>(() => Insert(new Document { ["list"] = new object[] { 1, new { at = (1, 2) } } }), "car.list[1].at:");
 
-        var log = new Inbox<string>();
-        DittoLogger.CustomLogCallback = (_, line) => log.Add(line);
-        await Compare(new Box<List<Part>>([new Wheel("front", 32)]));
-        await log.Next(line => line.Contains(nameof(Wheel)) && line.Contains("JsonDerivedType"));
-        DittoLogger.CustomLogCallback = null;
+        await Rejects(new Box<List<Part>>([new Wheel("front", 32)]), "JsonDerivedType");
+        await Rejects(new Seat(), "IncludeFields");
+        await Compare(new Box<Part>(new CachedPart("front")));
 
         DittoJson.Options = new() { IncludeFields = true };
         await Compare((1, "a"));

@@ -32,6 +32,19 @@ internal record Part(string Name) : IMarker;
 
 internal sealed record Wheel(string Name, int Spokes) : Part(Name);
 
+internal sealed record CachedPart(string Name) : Part(Name)
+{
+    [JsonIgnore]
+    public int Reads { get; set; }
+}
+
+internal sealed class Seat
+{
+    public int Row = 1;
+
+    public string Name { get; set; } = "a";
+}
+
 internal sealed record Box<T>([property: JsonPropertyName("v")] T Value);
 
 internal sealed record Order(int? Quantity, string? DueDay, decimal Total, Color Color, List<Animal> Pets);

@@ -8,7 +8,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace IbidSDK.Internal;
 
-/// <summary>Rejects an object of which the serializer would write none of the content, and warns of one of which it leaves out a part.</summary>
+/// <summary>Rejects an object of which the serializer would leave out a public member, or all content.</summary>
 internal static class LostContent
 {
     public static void Guard(JsonTypeInfo info)
@@ -35,32 +35,32 @@ internal static class LostContent
         var written = declared.Properties.Select(property => (property.AttributeProvider as MemberInfo)?.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
         // The field behind a property Name is usually called <Name>k__BackingField or _name.
         var lost = fields.FindAll(field => !written.Contains(field.Name) && !written.Contains(field.Name.Split('>')[0].TrimStart('<', '_')));
-        bool isEmpty = declared.Properties.Count == 0;
+        string? loss = null;
         if (actual != declared.Type && declared.PolymorphismOptions is null && lost.Any(field => !field.DeclaringType!.IsAssignableFrom(declared.Type)))
         {
-            Report(isEmpty, $"the members that {declared.Type} lacks. Give that type the attribute JsonDerivedType");
-        }
-        else if (lost.Any(field => field.IsPublic))
-        {
-            // Properties that are only computed, such as IsIdentity of a Quaternion, are no content.
-            bool hasOnlyFields = lost.Count(field => field.IsPublic) == fields.Count && declared.Properties.All(property => property.Set is null);
-            Report(isEmpty || hasOnlyFields, "its public fields. Set IncludeFields in DittoJson.Options, or mark them with JsonIgnore");
-        }
-        else if (actual == declared.Type && isEmpty && fields.Count > 0)
-        {
-            Report(isTotal: true, "its content, which is not public. Add a converter for it to DittoJson.Options");
-        }
-        return true;
-
-        void Report(bool isTotal, string loss)
-        {
-            if (isTotal)
+            // A subclass that adds only private state, such as a proxy of an ORM, has no member that JSON could hold.
+            if (declared.Properties.Count == 0 || AddsPublicMember(actual, declared.Type))
             {
-                throw new JsonException($"A {actual} would be stored without {loss}");
+                loss = $"the members that {declared.Type} lacks. Give that type the attribute JsonDerivedType, or mark them with JsonIgnore";
             }
-            Warnings.LogOnce($"A {actual} is stored without {loss}");
         }
+        if (loss is null && lost.Any(field => field.IsPublic))
+        {
+            loss = "its public fields. Set IncludeFields in DittoJson.Options, or mark them with JsonIgnore";
+        }
+        else if (actual == declared.Type && declared.Properties.Count == 0 && fields.Count > 0)
+        {
+            loss = "its content, which is not public. Add a converter for it to DittoJson.Options";
+        }
+        return loss is null ? true : throw new JsonException($"A {actual} would be stored without {loss}");
     }
+
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A member that trimming has removed has no content to lose.")]
+    private static bool AddsPublicMember(Type actual, Type declared) =>
+        actual.GetProperties(BindingFlags.Instance | BindingFlags.Public)
+            .Where(property => property.GetMethod?.GetBaseDefinition().DeclaringType?.IsAssignableFrom(declared) == false)
+            .Concat<MemberInfo>(actual.GetFields(BindingFlags.Instance | BindingFlags.Public).Where(field => !field.DeclaringType!.IsAssignableFrom(declared)))
+            .Any(member => !member.IsDefined(typeof(JsonIgnoreAttribute)));
 
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A field that trimming has removed has no content to lose.")]
     [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A field that trimming has removed has no content to lose.")]
