@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import io.ibid.core.value.ValueKey;
 import io.ibid.core.query.data.Navigation;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.value.Path;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class PredicateIndex<T> {
 
     /** A value whose equality is that of the total order. */
-    private record Key(Value value) {
+    private record Key(Value value) implements ValueKey {
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Key(Value that) && ValueOrder.compare(value, that) == 0;

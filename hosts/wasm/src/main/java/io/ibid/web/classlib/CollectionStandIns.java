@@ -112,16 +112,6 @@ public final class CollectionStandIns {
         return map.keySet();
     }
 
-    /**
-     * TeaVM's tables use only the low bits of a hash, which are zero for floats such as 2.5, and their buckets are
-     * lists.
-     */
-    static int spreadHash(@Nullable Object key) {
-        int hash = Objects.hashCode(key);
-        int mixed = (hash ^ hash >>> 16) * 0x9e3779b9;
-        return mixed ^ mixed >>> 16;
-    }
-
     /** TeaVM leaves out the delimiters after leading empty strings. */
     @StaticOf(Collectors.class)
     public static Collector<CharSequence, ?, String> joining(

@@ -1,5 +1,6 @@
 package io.ibid.web.compiler;
 
+import io.ibid.web.classlib.SeededHash;
 import io.ibid.web.classlib.Checked;
 import io.ibid.web.classlib.CollectionStandIns;
 import io.ibid.web.classlib.TextStandIns;
@@ -33,8 +34,8 @@ final class LibraryPatches {
             case "java.lang.String" -> addLatin1Constructor(type, hierarchy);
             case "java.lang.System" -> checkOverflow(method(type, "arraycopy").getProgram());
             case "java.util.TreeMap$EntryIterator" -> checkEndAfterRemoval(type);
-            case "java.util.HashMap", "java.util.LinkedHashMap" ->
-                type.getMethods().forEach(LibraryPatches::spreadHashes);
+            case "java.util.HashMap", "java.util.LinkedHashMap", "java.util.TemplateCollections$NElementSet", "java.util.TemplateCollections$NEtriesMap" ->
+                type.getMethods().forEach(LibraryPatches::seedHashes);
             case "java.util.stream.impl.SimpleStreamImpl",
                     "java.util.stream.intimpl.SimpleIntStreamImpl",
                     "java.util.stream.longimpl.SimpleLongStreamImpl",
@@ -127,13 +128,13 @@ final class LibraryPatches {
         }
     }
 
-    private static void spreadHashes(MethodHolder method) {
-        MethodReference spread = new MethodReference(CollectionStandIns.class, "spreadHash", Object.class, int.class);
+    private static void seedHashes(MethodHolder method) {
+        MethodReference seeded = new MethodReference(SeededHash.class, "of", Object.class, int.class);
         for (Instruction instruction : Instructions.of(method.getProgram())) {
             if (instruction instanceof InvokeInstruction call
                     && call.getMethod().getName().equals("hashCode")) {
                 call.replace(Instructions.staticCall(
-                        spread,
+                        seeded,
                         call.getReceiver(),
                         call.getInstance() != null
                                 ? call.getInstance()

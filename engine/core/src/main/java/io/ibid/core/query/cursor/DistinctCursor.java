@@ -1,5 +1,6 @@
 package io.ibid.core.query.cursor;
 
+import io.ibid.core.value.ValueKey;
 import io.ibid.core.query.data.ComputedRow;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Sizes;
@@ -86,11 +87,16 @@ final class DistinctCursor implements Cursor {
     }
 
     /** A row as a hash key, with the equality of the total order. */
-    private static final class Key {
+    private static final class Key implements ValueKey {
         private final Value.Struct row;
 
         Key(Value.Struct row) {
             this.row = row;
+        }
+
+        @Override
+        public Value value() {
+            return row;
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.ibid.core.query.cursor;
 
+import io.ibid.core.value.ValueKey;
 import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Comparison;
@@ -104,11 +105,16 @@ final class GroupCursor implements Cursor {
     private record Group(Value[] shown, Totals totals) {}
 
     /** The values of the group keys. NULL and MISSING are distinct values. */
-    private static final class Key {
+    private static final class Key implements ValueKey {
         private final Value[] values;
 
         Key(Value[] values) {
             this.values = values;
+        }
+
+        @Override
+        public Value value() {
+            return values.length == 1 ? values[0] : new Value.Array(Arrays.asList(values));
         }
 
         @Override
