@@ -159,7 +159,7 @@ def _with_remedy(error: Exception) -> Exception:
     """Explains the usual ways in which a program opens its folder twice."""
     if not isinstance(error, DittoError) or error.code != ErrorCode.STORE_PERSISTENCE_DIRECTORY_LOCKED:
         return error
-    remedy = "If a web server reloads or has workers, open the database in its lifespan, and not at a module's top level"
+    remedy = "If a web server reloads or has workers, open the database in its lifespan, not at the top of a module"
     if Ditto.instances():
         remedy = f"In a notebook, first run `for ditto in Ditto.instances(): ditto.close().result()`. {remedy}"
     return DittoError(error.code, f"{error.message}. {remedy}")

@@ -110,7 +110,7 @@ def reject_fork() -> None:
     if is_forked:
         raise DittoError(
             ErrorCode.STORE_CLOSED,
-            "Ibid does not survive fork(), and the parent of this process has used it; closing a database is not enough. "
+            "Ibid does not survive fork(), and the parent of this process has used it; closing does not help. "
             'Fork before the first call, or start processes with multiprocessing.get_context("spawn")',
         )
 
