@@ -28,6 +28,8 @@ internal sealed class TrimmingTests : Fixture
         [
             "FailureWatch.Read calls Type.GetField",
             "JsonMapping.DefaultResolver calls DefaultJsonTypeInfoResolver..ctor",
+            "LostContent.AddsPublicMember calls Type.GetFields",
+            "LostContent.AddsPublicMember calls Type.GetProperties",
             "LostContent.FieldsOf calls Type.GetFields",
             "NewtonsoftTokens.Get calls Type.GetProperty",
             "NewtonsoftTokens.Parse calls Type.GetMethod",
