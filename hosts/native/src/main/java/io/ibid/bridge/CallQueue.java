@@ -1,5 +1,6 @@
 package io.ibid.bridge;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.ibid.bridge.calls.CallLoop;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.ParseBudget;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * One client of the library: its calls in flight, its untaken messages, and its database. Thread-safe. Its lock is
  * never held while a loop is borrowed or a call is ended.
  */
+@SuppressWarnings("try") // the resource is the lock, which the body does not name
 final class CallQueue {
     private static final long ID_MAX = 1L << 53;
 
@@ -45,10 +47,11 @@ final class CallQueue {
     private final long handle;
     private final String name;
     private final Mailbox mailbox;
+    private final LostLocks.TimedLock lock;
     private final Map<Long, OpenCall> calls = new HashMap<>();
 
-    /** The same calls by their {@linkplain OpenCall#ticket tickets}. */
-    private final Map<Long, OpenCall> callsByTicket = new HashMap<>();
+    /** The same calls by their {@linkplain OpenCall#ticket tickets}. {@link #abandonCalls} reads it without the lock. */
+    private final Map<Long, OpenCall> callsByTicket = new ConcurrentHashMap<>();
 
     private final UnreceivedOutcomes unreceived = new UnreceivedOutcomes();
     private final StatementFailures rejections = new StatementFailures();
@@ -68,6 +71,7 @@ final class CallQueue {
     CallQueue(Library library, long handle) {
         this.library = library;
         this.handle = handle;
+        this.lock = library.locks().newLock();
         this.name = Long.toString(handle);
         this.mailbox = new Mailbox(library.queuedBytes());
     }
@@ -89,8 +93,10 @@ final class CallQueue {
         return library.limits();
     }
 
-    synchronized boolean isClosed() {
+    boolean isClosed() {
+try (LostLocks.TimedLock unused = lock.acquire()) {
         return phase instanceof Closing || phase instanceof Closed;
+}
     }
 
     /** Returns the message for the caller, or throws the failure of a call that has not started. */
@@ -153,7 +159,8 @@ final class CallQueue {
      * A full queue rejects statements first. It has the same capacity again for other calls, such as those that end a
      * transaction or ask for an observer's next result. Blocking calls and watches have budgets of their own.
      */
-    private synchronized void checkAdmission(Mode mode, long id, String method, long addedBytes) {
+    private void checkAdmission(Mode mode, long id, String method, long addedBytes) {
+try (LostLocks.TimedLock unused = lock.acquire()) {
         if (isClosed()) {
             throw Errors.queueClosed();
         }
@@ -173,6 +180,7 @@ final class CallQueue {
         if (exceeds(share, callBytes + mailbox.heldBytes(), addedBytes) && !method.equals(Methods.CLOSE)) {
             throw Errors.queueFull(limits());
         }
+}
     }
 
     boolean mailboxExceeds(double shareOfLimit, long addedBytes) {
@@ -195,8 +203,10 @@ final class CallQueue {
         return new OpenCall(this, mode, mode == Mode.CALL ? ticket : id, ticket, request);
     }
 
-    private synchronized long nextTicket(Mode mode) {
+    private long nextTicket(Mode mode) {
+try (LostLocks.TimedLock unused = lock.acquire()) {
         return mode == Mode.CALL ? --lastOwnId : ++lastTicket;
+}
     }
 
     // ---- statements on the caller's thread
@@ -232,12 +242,16 @@ final class CallQueue {
         return database.execute(id, request, library.transit());
     }
 
-    private synchronized @Nullable SharedDatabase databaseForRead(boolean mayOvertake) {
+    private @Nullable SharedDatabase databaseForRead(boolean mayOvertake) {
+try (LostLocks.TimedLock unused = lock.acquire()) {
         return mayOvertake || sentWrites == 0 ? openDatabase() : null;
+}
     }
 
-    private synchronized @Nullable SharedDatabase databaseForWrite() {
+    private @Nullable SharedDatabase databaseForWrite() {
+try (LostLocks.TimedLock unused = lock.acquire()) {
         return sentReads == 0 && sentWrites == 0 ? openDatabase() : null;
+}
     }
 
     private @Nullable SharedDatabase openDatabase() {
@@ -246,7 +260,8 @@ final class CallQueue {
 
     // ---- calls in flight
 
-    private synchronized void register(OpenCall call, String method) {
+    private void register(OpenCall call, String method) {
+try (LostLocks.TimedLock unused = lock.acquire()) {
         checkAdmission(call.mode, call.id, method, call.queuedBytes);
         callsByTicket.put(call.ticket, call);
         if (method.equals(Methods.EXECUTE_IN_TRANSACTION)) {
@@ -256,13 +271,15 @@ final class CallQueue {
         }
         calls.put(call.id, call);
         count(call, 1);
+}
     }
 
     /**
      * Removes a call, which invokes this method once when it ends. A closed queue stays known to the library until its
      * writes have ended.
      */
-    synchronized void unregister(OpenCall call) {
+    void unregister(OpenCall call) {
+try (LostLocks.TimedLock unused = lock.acquire()) {
         if (!calls.remove(call.id, call)) {
             throw new AssertionError("the call " + call.id + " of the queue " + name + " has ended twice");
         }
@@ -270,6 +287,7 @@ final class CallQueue {
         count(call, -1);
         retireIfDone();
         unreceived.onEnded(call);
+}
     }
 
     private void retireIfDone() {
@@ -287,14 +305,16 @@ final class CallQueue {
         }
     }
 
-    private synchronized @Nullable OpenCall callOf(long id) {
+    private @Nullable OpenCall callOf(long id) {
+try (LostLocks.TimedLock unused = lock.acquire()) {
         return calls.get(id);
+}
     }
 
     /** Receives a message from the engine, and drops it if its call has ended. */
     void receive(long ticket, Calls.Kind kind, byte[] cbor) {
         OpenCall call;
-        synchronized (this) {
+        try (LostLocks.TimedLock unused = lock.acquire()) {
             call = callsByTicket.get(ticket);
         }
         if (call != null) {
@@ -311,10 +331,15 @@ final class CallQueue {
 
     private void fail(Predicate<OpenCall> which, Throwable cause) {
         List<OpenCall> chosen;
-        synchronized (this) {
+        try (LostLocks.TimedLock unused = lock.acquire()) {
             chosen = calls.values().stream().filter(which).toList();
         }
         chosen.forEach(call -> call.fail(cause));
+    }
+
+    /** Fails all calls, because the library has lost a lock. */
+    void abandonCalls() {
+        callsByTicket.values().forEach(OpenCall::abandon);
     }
 
     /** Fails the calls on this loop, and rolls back the transactions. The writes continue, and get their outcome. */
@@ -333,7 +358,8 @@ final class CallQueue {
      * Returns a task that runs {@link #failCallsOn} if a request that is open now still has no response. Later statements
      * would wait for that request for ever.
      */
-    synchronized Runnable expiryOfRequests(CallLoop loop, Throwable cause) {
+    Runnable expiryOfRequests(CallLoop loop, Throwable cause) {
+try (LostLocks.TimedLock unused = lock.acquire()) {
         List<OpenCall> open =
                 calls.values().stream().filter(call -> loop.equals(call.loop())).toList();
         return () -> {
@@ -341,6 +367,7 @@ final class CallQueue {
                 failCallsOn(loop, cause);
             }
         };
+}
     }
 
     // ---- routing
@@ -355,7 +382,7 @@ final class CallQueue {
             library.process().start(call, request);
         } else {
             SharedDatabase database;
-            synchronized (this) {
+            try (LostLocks.TimedLock unused = lock.acquire()) {
                 if (phase instanceof Opening opening) {
                     opening.held().add(opened -> routeToDatabase(opened, call, request, false));
                     return;
@@ -380,25 +407,29 @@ final class CallQueue {
         }
     }
 
-    private synchronized IbidException whyNoDatabase() {
+    private IbidException whyNoDatabase() {
+try (LostLocks.TimedLock unused = lock.acquire()) {
         return switch (phase) {
             case Detached(boolean wasClosed) when !wasClosed -> Errors.noDatabase();
             case Opening opening -> Errors.openingFailed();
             default -> Errors.databaseClosed();
         };
+}
     }
 
     /** The lock makes sure that a closing database either finds the call here or rejects it. */
     @SuppressWarnings("ReferenceEquality") // a call has no other identity
-    private synchronized boolean admit(SharedDatabase database, OpenCall call) {
+    private boolean admit(SharedDatabase database, OpenCall call) {
+try (LostLocks.TimedLock unused = lock.acquire()) {
         return calls.get(call.id) == call && database.admit(call);
+}
     }
 
     // ---- opening and closing
 
     private void open(OpenCall call, Supplier<SharedDatabase> opener) {
         Opening opening = new Opening(new ArrayDeque<>());
-        synchronized (this) {
+        try (LostLocks.TimedLock unused = lock.acquire()) {
             if (isClosed()) {
                 throw Errors.queueClosed();
             }
@@ -436,7 +467,7 @@ final class CallQueue {
     private void leave(Opening opening, @Nullable SharedDatabase database) {
         while (true) {
             Consumer<@Nullable SharedDatabase> held;
-            synchronized (this) {
+            try (LostLocks.TimedLock unused = lock.acquire()) {
                 held = opening.held().poll();
                 if (held == null && phase instanceof Opening) {
                     phase = database == null ? new Detached(false) : new Attached(database);
@@ -454,17 +485,19 @@ final class CallQueue {
     }
 
     /** Detaches this queue from a database that has closed. */
-    synchronized void onClosed(SharedDatabase database) {
+    void onClosed(SharedDatabase database) {
+try (LostLocks.TimedLock unused = lock.acquire()) {
         if (phase.equals(new Attached(database))) {
             phase = new Detached(true);
         }
+}
     }
 
     /** Closes the queue. Idempotent: if a full heap interrupts the closing, the next call resumes it. */
     void close() {
         mailbox.close();
         SharedDatabase database;
-        synchronized (this) {
+        try (LostLocks.TimedLock unused = lock.acquire()) {
             if (!isClosed()) {
                 phase = new Closing(phase instanceof Attached attached ? attached.database() : null);
             }
@@ -475,7 +508,7 @@ final class CallQueue {
         if (database != null) {
             database.detach(this);
         }
-        synchronized (this) {
+        try (LostLocks.TimedLock unused = lock.acquire()) {
             phase = new Closed();
             retireIfDone();
         }

@@ -43,6 +43,13 @@ final class Errors {
         return closed("The database is not open, because opening it has failed");
     }
 
+    static IbidException lostLock() {
+        return new IbidException(
+                ErrorCode.STORE_BACKEND,
+                "The library has stopped, because an overflow of its heap has left a lock held. Acknowledged writes are"
+                        + " stored, and others may be. Restart the process, and raise the heap with ibid_set_heap_limit or IBID_HEAP_MB");
+    }
+
     static IbidException noDatabase() {
         return closed("The queue has no database; make the request database.open first");
     }

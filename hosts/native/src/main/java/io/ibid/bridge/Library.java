@@ -1,5 +1,6 @@
 package io.ibid.bridge;
 
+import io.ibid.core.error.IbidException;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.platform.Threads;
@@ -11,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The queues and the databases of the process. Each method is one function of {@code ibid.h}. Thread-safe. */
 final class Library {
+    private static final long LOCK_SAMPLE_MS = 1_000;
+
     private final Limits limits;
+    private final LostLocks locks;
     private final AtomicLong lastHandle = new AtomicLong();
     private final Map<Long, CallQueue> queues = new ConcurrentHashMap<>();
     private final Databases databases = new Databases(lastHandle::incrementAndGet, this::post, queues.values());
@@ -24,8 +28,13 @@ final class Library {
     private final AtomicLong queuedBytes = new AtomicLong();
 
     Library(Limits limits) {
+        this(limits, LOCK_SAMPLE_MS);
+    }
+
+    Library(Limits limits, long lockSampleMs) {
         Logs.install(LogRouter.INSTANCE);
         this.limits = limits;
+        this.locks = new LostLocks(lockSampleMs, () -> queues.values().forEach(CallQueue::abandonCalls));
         this.watches = new Budget(limits.watchBytes(), 0, () -> Errors.tooManyWatches(limits));
         this.transit = new Budget(limits.requestBytes(), Limits.SMALL_BYTES, () -> Errors.tooMuchInTransit(limits));
         this.process = new ProcessLoop(this::post, databases::awaitClosed);
@@ -49,7 +58,10 @@ final class Library {
             }
         } catch (OutOfMemoryError e) {
             reserve.release(); // the C code retries
+            locks.onOverflow();
             throw e;
+        } catch (IbidException e) {
+            throwUnlessStopped(e); // the mailbox is closed, so the client's dispatcher ends
         }
     }
 
@@ -60,12 +72,13 @@ final class Library {
             if (queue == null) {
                 throw Errors.queueClosed();
             }
+            locks.check();
             reserve.refill();
             Threads.reserve();
             return queue.request(mode, id, method, request, encoding);
         } catch (RuntimeException | Error e) {
-            boolean isClosed = queue == null || queue.isClosed();
-            return mode == Mode.SEND_UNANSWERED && isClosed ? Message.CLOSED : Errors.message(encoding, id, e);
+            boolean isClosed = queue == null || (!locks.isStopped() && queue.isClosed());
+            return mode == Mode.SEND_UNANSWERED && isClosed ? Message.CLOSED : failure(encoding, id, e);
         }
     }
 
@@ -75,7 +88,7 @@ final class Library {
         try {
             return queue == null ? null : queue.tryRead(mode, id, request, encoding);
         } catch (RuntimeException | Error e) {
-            return Errors.message(encoding, id, e);
+            return failure(encoding, id, e);
         }
     }
 
@@ -87,8 +100,33 @@ final class Library {
             }
         } catch (OutOfMemoryError e) {
             reserve.release();
+            locks.onOverflow();
             throw e;
+        } catch (IbidException e) {
+            throwUnlessStopped(e); // every call has ended
         }
+    }
+
+    private void throwUnlessStopped(IbidException failure) {
+        if (!locks.isStopped()) {
+            throw failure;
+        }
+    }
+
+    /** Starts the watch for lost locks if the last message of a call reports a full heap. */
+    void noteOverflow(byte[] message) {
+        if (Message.reportsFullHeap(message)) {
+            locks.onOverflow();
+        }
+    }
+
+    private byte[] failure(Encoding encoding, long id, Throwable cause) {
+        if (cause instanceof OutOfMemoryError) { // the message may not fit
+            locks.onOverflow();
+        }
+        byte[] message = Errors.message(encoding, id, cause);
+        noteOverflow(message);
+        return message;
     }
 
     byte[] next(long handle, int timeoutMs) {
@@ -106,6 +144,10 @@ final class Library {
 
     void removeQueue(long handle) {
         queues.remove(handle);
+    }
+
+    LostLocks locks() {
+        return locks;
     }
 
     Limits limits() {

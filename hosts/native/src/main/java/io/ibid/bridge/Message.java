@@ -15,6 +15,11 @@ final class Message {
 
     private Message() {}
 
+    static boolean reportsFullHeap(byte[] message) {
+        int status = message[message.length - 1];
+        return status == Status.HEAP_FULL_CBOR.ordinal() || status == Status.HEAP_FULL_JSON.ordinal();
+    }
+
     static byte[] empty(Status status, long id) {
         return end(allocate(0), status, id);
     }

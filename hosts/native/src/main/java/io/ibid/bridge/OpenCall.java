@@ -287,6 +287,14 @@ final class OpenCall {
         end(message, Ending.STOPPED);
     }
 
+    /** Fails the call without telling its queue or the engine, whose locks may be lost. */
+    void abandon() {
+        byte[] message = Errors.message(encoding, id, Errors.lostLock());
+        if (hasEnded.compareAndSet(false, true) && !returned.complete(message) && !isCancelled) {
+            queue.mailbox().put(lastMessage, message);
+        }
+    }
+
     void cancel() {
         isCancelled = true;
         if (!outlivesCancel) {
@@ -300,6 +308,7 @@ final class OpenCall {
             return;
         }
         try {
+            queue.library().noteOverflow(message);
             charge.close();
             releaseId(how);
         } finally {

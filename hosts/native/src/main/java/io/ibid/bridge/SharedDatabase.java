@@ -44,6 +44,7 @@ final class SharedDatabase {
     private final CallHost host;
     private final OpenDatabase database;
     private final Runnable onClosed;
+    private final LostLocks locks;
     private final List<CallQueue> queues = new CopyOnWriteArrayList<>();
     private final StatementWarnings warnings = new StatementWarnings();
     private final StatementFailures failures = new StatementFailures();
@@ -64,6 +65,7 @@ final class SharedDatabase {
         this.host = host;
         this.database = host.database();
         this.onClosed = onClosed;
+        this.locks = opener.library().locks();
         queues.add(opener);
         database.engine().database().readFailures().whenHeapWasFull(this::onTaskAborted);
     }
@@ -78,12 +80,17 @@ final class SharedDatabase {
                 .build();
     }
 
+    CallHost host() {
+        return host;
+    }
+
     Path directory() {
         return database.directory();
     }
 
     /** The aborted task may have owed a response, so the requests that are open now get a deadline. */
     private void onTaskAborted(Throwable cause) {
+        locks.onOverflow();
         allQueues.forEach(
                 queue -> database.engine().env().timers().after(LOST_RESPONSE_MS, queue.expiryOfRequests(host, cause)));
     }
