@@ -1,11 +1,11 @@
 package io.ibid;
 
-import io.ibid.peer.sdk.Sandbox;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.legacy.DittoIdentity;
 import io.ibid.peer.app.HostedSync;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.sdk.Sandbox;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
 import io.ibid.peer.sdk.Work;

@@ -1,6 +1,5 @@
 package io.ibid;
 
-import io.ibid.peer.sdk.Sandbox;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.settings.Parameters;
@@ -18,6 +17,7 @@ import io.ibid.peer.runtime.folder.KeyChange;
 import io.ibid.peer.sdk.FieldPath;
 import io.ibid.peer.sdk.LibraryVersions;
 import io.ibid.peer.sdk.PlainValues;
+import io.ibid.peer.sdk.Sandbox;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.peer.transport.tls.TrustedCertificates;
 import io.ibid.runtime.link.ServerAddress;
@@ -174,6 +174,7 @@ public final class DittoFactory {
         Path directory = AppDirectory.resolve(
                 Host.current().rootDirectory(), config.getDatabaseId(), config.getPersistenceDirectory());
         DittoEncryptionKey key = config.getEncryptionKey();
-        return DatabaseOptions.peer(Sandbox.current().directory().apply(directory), config.getDatabaseId()).encryptedWith(key == null ? null : key.key());
+        return DatabaseOptions.peer(Sandbox.current().directory().apply(directory), config.getDatabaseId())
+                .encryptedWith(key == null ? null : key.key());
     }
 }

@@ -1,6 +1,5 @@
 package io.ibid;
 
-import io.ibid.peer.sdk.Sandbox;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.subscription.Priority;
@@ -11,6 +10,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.Preloading;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.sdk.PublicRadio;
+import io.ibid.peer.sdk.Sandbox;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.transport.stream.CustomTransport;
 import io.ibid.runtime.radio.ByteStream;

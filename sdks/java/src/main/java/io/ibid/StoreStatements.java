@@ -1,6 +1,5 @@
 package io.ibid;
 
-import io.ibid.peer.sdk.ForeignTransactions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.HeapWait;
 import io.ibid.core.error.IbidException;
@@ -12,6 +11,7 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.sdk.ForeignTransactions;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.StatementQueue;

@@ -1,6 +1,5 @@
 package io.ibid.bridge;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.ibid.bridge.calls.CallLoop;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.ParseBudget;
@@ -15,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -94,9 +94,9 @@ final class CallQueue {
     }
 
     boolean isClosed() {
-try (LostLocks.TimedLock unused = lock.acquire()) {
-        return phase instanceof Closing || phase instanceof Closed;
-}
+        try (LostLocks.TimedLock unused = lock.acquire()) {
+            return phase instanceof Closing || phase instanceof Closed;
+        }
     }
 
     /** Returns the message for the caller, or throws the failure of a call that has not started. */
@@ -160,27 +160,27 @@ try (LostLocks.TimedLock unused = lock.acquire()) {
      * transaction or ask for an observer's next result. Blocking calls and watches have budgets of their own.
      */
     private void checkAdmission(Mode mode, long id, String method, long addedBytes) {
-try (LostLocks.TimedLock unused = lock.acquire()) {
-        if (isClosed()) {
-            throw Errors.queueClosed();
-        }
-        if (mode == Mode.CALL) {
-            if (Methods.isWatch(method)) {
-                throw Errors.invalid(method + " is a watch, so it needs ibid_watch or ibid_send");
+        try (LostLocks.TimedLock unused = lock.acquire()) {
+            if (isClosed()) {
+                throw Errors.queueClosed();
             }
-            return;
+            if (mode == Mode.CALL) {
+                if (Methods.isWatch(method)) {
+                    throw Errors.invalid(method + " is a watch, so it needs ibid_watch or ibid_send");
+                }
+                return;
+            }
+            if (id < 1 || id > ID_MAX) {
+                throw Errors.invalid("The id of a call must be from 1 to 2^53, not " + Long.toUnsignedString(id));
+            }
+            if (calls.containsKey(id)) {
+                throw Errors.invalid("The id " + id + " belongs to a call that is still in flight");
+            }
+            int share = Methods.WITH_ROWS.contains(method) ? 1 : 2;
+            if (exceeds(share, callBytes + mailbox.heldBytes(), addedBytes) && !method.equals(Methods.CLOSE)) {
+                throw Errors.queueFull(limits());
+            }
         }
-        if (id < 1 || id > ID_MAX) {
-            throw Errors.invalid("The id of a call must be from 1 to 2^53, not " + Long.toUnsignedString(id));
-        }
-        if (calls.containsKey(id)) {
-            throw Errors.invalid("The id " + id + " belongs to a call that is still in flight");
-        }
-        int share = Methods.WITH_ROWS.contains(method) ? 1 : 2;
-        if (exceeds(share, callBytes + mailbox.heldBytes(), addedBytes) && !method.equals(Methods.CLOSE)) {
-            throw Errors.queueFull(limits());
-        }
-}
     }
 
     boolean mailboxExceeds(double shareOfLimit, long addedBytes) {
@@ -204,9 +204,9 @@ try (LostLocks.TimedLock unused = lock.acquire()) {
     }
 
     private long nextTicket(Mode mode) {
-try (LostLocks.TimedLock unused = lock.acquire()) {
-        return mode == Mode.CALL ? --lastOwnId : ++lastTicket;
-}
+        try (LostLocks.TimedLock unused = lock.acquire()) {
+            return mode == Mode.CALL ? --lastOwnId : ++lastTicket;
+        }
     }
 
     // ---- statements on the caller's thread
@@ -243,15 +243,15 @@ try (LostLocks.TimedLock unused = lock.acquire()) {
     }
 
     private @Nullable SharedDatabase databaseForRead(boolean mayOvertake) {
-try (LostLocks.TimedLock unused = lock.acquire()) {
-        return mayOvertake || sentWrites == 0 ? openDatabase() : null;
-}
+        try (LostLocks.TimedLock unused = lock.acquire()) {
+            return mayOvertake || sentWrites == 0 ? openDatabase() : null;
+        }
     }
 
     private @Nullable SharedDatabase databaseForWrite() {
-try (LostLocks.TimedLock unused = lock.acquire()) {
-        return sentReads == 0 && sentWrites == 0 ? openDatabase() : null;
-}
+        try (LostLocks.TimedLock unused = lock.acquire()) {
+            return sentReads == 0 && sentWrites == 0 ? openDatabase() : null;
+        }
     }
 
     private @Nullable SharedDatabase openDatabase() {
@@ -261,17 +261,17 @@ try (LostLocks.TimedLock unused = lock.acquire()) {
     // ---- calls in flight
 
     private void register(OpenCall call, String method) {
-try (LostLocks.TimedLock unused = lock.acquire()) {
-        checkAdmission(call.mode, call.id, method, call.queuedBytes);
-        callsByTicket.put(call.ticket, call);
-        if (method.equals(Methods.EXECUTE_IN_TRANSACTION)) {
-            unreceived.onSent(call);
-        } else if (method.equals(Methods.COMMIT)) {
-            call.commitsBefore(unreceived.of(call.transaction));
+        try (LostLocks.TimedLock unused = lock.acquire()) {
+            checkAdmission(call.mode, call.id, method, call.queuedBytes);
+            callsByTicket.put(call.ticket, call);
+            if (method.equals(Methods.EXECUTE_IN_TRANSACTION)) {
+                unreceived.onSent(call);
+            } else if (method.equals(Methods.COMMIT)) {
+                call.commitsBefore(unreceived.of(call.transaction));
+            }
+            calls.put(call.id, call);
+            count(call, 1);
         }
-        calls.put(call.id, call);
-        count(call, 1);
-}
     }
 
     /**
@@ -279,15 +279,15 @@ try (LostLocks.TimedLock unused = lock.acquire()) {
      * writes have ended.
      */
     void unregister(OpenCall call) {
-try (LostLocks.TimedLock unused = lock.acquire()) {
-        if (!calls.remove(call.id, call)) {
-            throw new AssertionError("the call " + call.id + " of the queue " + name + " has ended twice");
+        try (LostLocks.TimedLock unused = lock.acquire()) {
+            if (!calls.remove(call.id, call)) {
+                throw new AssertionError("the call " + call.id + " of the queue " + name + " has ended twice");
+            }
+            callsByTicket.remove(call.ticket);
+            count(call, -1);
+            retireIfDone();
+            unreceived.onEnded(call);
         }
-        callsByTicket.remove(call.ticket);
-        count(call, -1);
-        retireIfDone();
-        unreceived.onEnded(call);
-}
     }
 
     private void retireIfDone() {
@@ -306,9 +306,9 @@ try (LostLocks.TimedLock unused = lock.acquire()) {
     }
 
     private @Nullable OpenCall callOf(long id) {
-try (LostLocks.TimedLock unused = lock.acquire()) {
-        return calls.get(id);
-}
+        try (LostLocks.TimedLock unused = lock.acquire()) {
+            return calls.get(id);
+        }
     }
 
     /** Receives a message from the engine, and drops it if its call has ended. */
@@ -359,15 +359,16 @@ try (LostLocks.TimedLock unused = lock.acquire()) {
      * would wait for that request for ever.
      */
     Runnable expiryOfRequests(CallLoop loop, Throwable cause) {
-try (LostLocks.TimedLock unused = lock.acquire()) {
-        List<OpenCall> open =
-                calls.values().stream().filter(call -> loop.equals(call.loop())).toList();
-        return () -> {
-            if (open.stream().anyMatch(OpenCall::awaitsResponse)) {
-                failCallsOn(loop, cause);
-            }
-        };
-}
+        try (LostLocks.TimedLock unused = lock.acquire()) {
+            List<OpenCall> open = calls.values().stream()
+                    .filter(call -> loop.equals(call.loop()))
+                    .toList();
+            return () -> {
+                if (open.stream().anyMatch(OpenCall::awaitsResponse)) {
+                    failCallsOn(loop, cause);
+                }
+            };
+        }
     }
 
     // ---- routing
@@ -408,21 +409,21 @@ try (LostLocks.TimedLock unused = lock.acquire()) {
     }
 
     private IbidException whyNoDatabase() {
-try (LostLocks.TimedLock unused = lock.acquire()) {
-        return switch (phase) {
-            case Detached(boolean wasClosed) when !wasClosed -> Errors.noDatabase();
-            case Opening opening -> Errors.openingFailed();
-            default -> Errors.databaseClosed();
-        };
-}
+        try (LostLocks.TimedLock unused = lock.acquire()) {
+            return switch (phase) {
+                case Detached(boolean wasClosed) when !wasClosed -> Errors.noDatabase();
+                case Opening opening -> Errors.openingFailed();
+                default -> Errors.databaseClosed();
+            };
+        }
     }
 
     /** The lock makes sure that a closing database either finds the call here or rejects it. */
     @SuppressWarnings("ReferenceEquality") // a call has no other identity
     private boolean admit(SharedDatabase database, OpenCall call) {
-try (LostLocks.TimedLock unused = lock.acquire()) {
-        return calls.get(call.id) == call && database.admit(call);
-}
+        try (LostLocks.TimedLock unused = lock.acquire()) {
+            return calls.get(call.id) == call && database.admit(call);
+        }
     }
 
     // ---- opening and closing
@@ -486,11 +487,11 @@ try (LostLocks.TimedLock unused = lock.acquire()) {
 
     /** Detaches this queue from a database that has closed. */
     void onClosed(SharedDatabase database) {
-try (LostLocks.TimedLock unused = lock.acquire()) {
-        if (phase.equals(new Attached(database))) {
-            phase = new Detached(true);
+        try (LostLocks.TimedLock unused = lock.acquire()) {
+            if (phase.equals(new Attached(database))) {
+                phase = new Detached(true);
+            }
         }
-}
     }
 
     /** Closes the queue. Idempotent: if a full heap interrupts the closing, the next call resumes it. */

@@ -1,7 +1,7 @@
 package io.ibid.bridge;
 
-import io.ibid.core.error.IbidException;
 import io.ibid.core.env.Logs;
+import io.ibid.core.error.IbidException;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.platform.Threads;
 import io.ibid.runtime.calls.Calls;

@@ -74,7 +74,9 @@ final class LostLocks {
         Uninterruptibly.await(() -> Thread.sleep(sampleMs));
         Map<Thread, Integer> blocked = new HashMap<>();
         for (Thread thread : liveThreads()) {
-            if (thread != null && thread.getState() == Thread.State.BLOCKED && thread.getName().startsWith("ibid-")) {
+            if (thread != null
+                    && thread.getState() == Thread.State.BLOCKED
+                    && thread.getName().startsWith("ibid-")) {
                 blocked.put(thread, before.getOrDefault(thread, 0) + 1);
             }
         }

@@ -33,7 +33,8 @@ class LostLocksTest {
     void calls_and_the_closing_fail_while_the_loop_waits_for_a_lost_monitor(@TempDir Path folder) {
         Library library = new Library(Limits.ofHeap(256 << 20), SAMPLE_MS);
         JsonClient client = new JsonClient(library);
-        long handle = Long.parseLong(client.call("database.open", JsonClient.options(folder)).field("database"));
+        long handle = Long.parseLong(
+                client.call("database.open", JsonClient.options(folder)).field("database"));
         CallQueue owner = new CallQueue(library, 0);
         SharedDatabase database = library.databases().attach(handle, owner);
         Object monitor = new Object();

@@ -1,6 +1,5 @@
 package io.ibid.legacy;
 
-import io.ibid.peer.sdk.ForeignTransactions;
 import io.ibid.DittoBlockingStore;
 import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.execution.Result;
@@ -9,6 +8,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.Committed;
+import io.ibid.peer.sdk.ForeignTransactions;
 import io.ibid.runtime.observer.Observer;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;

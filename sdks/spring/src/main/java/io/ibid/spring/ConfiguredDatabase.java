@@ -8,8 +8,6 @@ import io.ibid.DittoAuthenticator;
 import io.ibid.DittoConfig;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
-import io.ibid.core.value.MalformedException;
-import io.ibid.peer.sdk.PlainValues;
 import io.ibid.transports.DittoTransportConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,7 +26,8 @@ final class ConfiguredDatabase {
     private final DittoAuthenticator.@Nullable ExpirationHandler login;
 
     /** @param handler the application's bean, if it has one */
-    ConfiguredDatabase(IbidProperties properties, boolean startsSync, DittoAuthenticator.@Nullable ExpirationHandler handler) {
+    ConfiguredDatabase(
+            IbidProperties properties, boolean startsSync, DittoAuthenticator.@Nullable ExpirationHandler handler) {
         require(!properties.database().isEmpty(), "ibid.database is not set; give it the id of the database");
         require(
                 handler == null || !properties.login().isSet(),
@@ -37,9 +36,7 @@ final class ConfiguredDatabase {
         this.properties = properties;
         this.login = properties.login().isSet() ? handler(properties.login()) : handler;
         require(
-                login != null
-                        || !properties.server().isSet()
-                        || !startsSync,
+                login != null || !properties.server().isSet() || !startsSync,
                 "ibid.server.url needs ibid.login.token, or a DittoAuthenticator.ExpirationHandler bean");
     }
 

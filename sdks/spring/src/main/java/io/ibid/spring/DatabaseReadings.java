@@ -1,10 +1,10 @@
 package io.ibid.spring;
 
-import java.util.stream.Collectors;
 import io.ibid.Ditto;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Reads a database's state from its system collections, without the application's mapper. */
 final class DatabaseReadings {
@@ -52,7 +52,8 @@ final class DatabaseReadings {
     Map<String, Long> byPeer(String field) {
         return ditto.store.execute("SELECT _id, " + field + " AS n FROM system:sync_peers").getItems().stream()
                 .map(row -> row.getValue())
-                .collect(Collectors.toMap(row -> row.get("_id").asString(), row -> row.get("n").asLong(), Long::sum));
+                .collect(Collectors.toMap(
+                        row -> row.get("_id").asString(), row -> row.get("n").asLong(), Long::sum));
     }
 
     long sum(String field, String source) {

@@ -1,15 +1,15 @@
 package io.ibid.spring;
 
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
-import io.ibid.peer.sdk.Sandbox;
 import io.ibid.Ditto;
 import io.ibid.DittoAuthenticator;
 import io.ibid.DittoConfig;
 import io.ibid.peer.sdk.Jackson3Mapper;
+import io.ibid.peer.sdk.Sandbox;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -112,13 +112,15 @@ public final class IbidAutoConfiguration {
                 @Nullable TestSandbox test,
                 ObjectProvider<DittoConfigCustomizer> customizers,
                 DittoAuthenticator.@Nullable ExpirationHandler login) {
-            boolean startsSync = properties.sync().autoStart() && Sandbox.current().whyOffline() == null;
+            boolean startsSync =
+                    properties.sync().autoStart() && Sandbox.current().whyOffline() == null;
             ConfiguredDatabase database = new ConfiguredDatabase(properties, startsSync, login);
             DittoConfig.Builder config = database.config();
             customizers.orderedStream().forEach(customizer -> customizer.customize(config));
             Ditto ditto = database.open(config.build());
             boolean isTemporary = test != null && test.isTemporary(ditto.getAbsolutePersistenceDirectory());
-            DatabaseLifecycle lifecycle = new DatabaseLifecycle(ditto, properties.sync(), isTemporary, context::isClosed);
+            DatabaseLifecycle lifecycle =
+                    new DatabaseLifecycle(ditto, properties.sync(), isTemporary, context::isClosed);
             closing.add(lifecycle::close);
             return lifecycle;
         }

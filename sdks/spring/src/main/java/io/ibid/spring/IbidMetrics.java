@@ -43,9 +43,14 @@ public final class IbidMetrics implements MeterBinder {
                                 .baseUnit(BaseUnits.BYTES))
                 .forEach(gauge -> gauge.register(registry));
         Stream.of(
-counter("ibid.statements", "The finished statements", () -> readings.sum("requestsCompleted", "system:vitals")),
-counter("ibid.sync.sent", "The data sent to remote peers", traffic("sent")).baseUnit(BaseUnits.BYTES),
-counter("ibid.sync.received", "The data received from remote peers", traffic("received")).baseUnit(BaseUnits.BYTES))
+                        counter(
+                                "ibid.statements",
+                                "The finished statements",
+                                () -> readings.sum("requestsCompleted", "system:vitals")),
+                        counter("ibid.sync.sent", "The data sent to remote peers", traffic("sent"))
+                                .baseUnit(BaseUnits.BYTES),
+                        counter("ibid.sync.received", "The data received from remote peers", traffic("received"))
+                                .baseUnit(BaseUnits.BYTES))
                 .forEach(counter -> counter.register(registry));
     }
 

@@ -2,10 +2,10 @@ package io.ibid.spring;
 
 import static io.ibid.spring.IbidProperties.require;
 
-import io.ibid.core.value.MalformedException;
-import io.ibid.peer.sdk.PlainValues;
 import io.ibid.core.settings.Catalogue;
+import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.sdk.PlainValues;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -27,11 +27,14 @@ final class SettingProperties {
             if (end < 0) {
                 parameters.put(nameOf(key), valueOf(text));
             } else {
-                objects.computeIfAbsent(nameOf(key.substring(0, end)), name -> new TreeMap<>()).put(key.substring(end + 1), text);
+                objects.computeIfAbsent(nameOf(key.substring(0, end)), name -> new TreeMap<>())
+                        .put(key.substring(end + 1), text);
             }
         });
         objects.forEach((name, fields) -> {
-            require(!parameters.containsKey(name), "ibid.settings." + name + " is set as a whole and by its fields; remove one");
+            require(
+                    !parameters.containsKey(name),
+                    "ibid.settings." + name + " is set as a whole and by its fields; remove one");
             Map<String, @Nullable Object> object = new HashMap<>();
             fields.forEach((field, text) -> object.put(field, valueOf(text)));
             parameters.put(name, object);
@@ -49,7 +52,8 @@ final class SettingProperties {
     }
 
     private static boolean isObject(String name) {
-        return Catalogue.all().stream().anyMatch(parameter -> parameter.name().equals(name) && parameter.standard() instanceof Value.Struct);
+        return Catalogue.all().stream()
+                .anyMatch(parameter -> parameter.name().equals(name) && parameter.standard() instanceof Value.Struct);
     }
 
     private static String nameOf(String key) {

@@ -27,7 +27,8 @@ final class SpringTransactions {
     static void detect() {
         ClassLoader loader = SpringTransactions.class.getClassLoader();
         if (ClassUtils.isPresent(MANAGER, loader)) {
-            ForeignTransactions.detectWith(new SpringTransactions(ClassUtils.resolveClassName(MANAGER, loader))::mayRollBack);
+            ForeignTransactions.detectWith(
+                    new SpringTransactions(ClassUtils.resolveClassName(MANAGER, loader))::mayRollBack);
         }
     }
 
@@ -42,10 +43,11 @@ final class SpringTransactions {
 
     /** Only the stack shows {@code afterCommit}. A transaction that has begun in that callback has a nearer frame. */
     private static boolean isAfterCommit() {
-        return StackWalker.getInstance().walk(frames -> frames
-                .filter(frame -> BEGINNERS.contains(frame.getClassName()) || frame.getClassName().equals(CALLBACKS))
-                .findFirst()
-                .filter(frame -> frame.getMethodName().equals("invokeAfterCommit"))
-                .isPresent());
+        return StackWalker.getInstance()
+                .walk(frames -> frames.filter(frame -> BEGINNERS.contains(frame.getClassName())
+                                || frame.getClassName().equals(CALLBACKS))
+                        .findFirst()
+                        .filter(frame -> frame.getMethodName().equals("invokeAfterCommit"))
+                        .isPresent());
     }
 }

@@ -61,7 +61,8 @@ final class TestProperties {
     private boolean isOwn(String property) {
         ConfigurationPropertyName name = ConfigurationPropertyName.of(property);
         for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
-            if (source.getConfigurationProperty(name) != null || source.getConfigurationProperty(name.append("[0]")) != null) {
+            if (source.getConfigurationProperty(name) != null
+                    || source.getConfigurationProperty(name.append("[0]")) != null) {
                 return source.getUnderlyingSource() instanceof PropertySource<?> underlying && isOwn(underlying);
             }
         }
@@ -71,8 +72,10 @@ final class TestProperties {
     private boolean isOwn(PropertySource<?> source) {
         MutablePropertySources all = environment.getPropertySources();
         PropertySource<?> variables = PropertySource.named(StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME);
-        // The files of @TestPropertySource precede the variables, and those of the application's @PropertySource follow.
-        boolean isTestFile = source instanceof ResourcePropertySource && all.precedenceOf(source) < all.precedenceOf(variables);
+        // The files of @TestPropertySource precede the variables, and those of the application's @PropertySource
+        // follow.
+        boolean isTestFile =
+                source instanceof ResourcePropertySource && all.precedenceOf(source) < all.precedenceOf(variables);
         return OWN_SOURCES.contains(source.getName())
                 || isTestFile
                 || profiles.stream().anyMatch(profile -> source.getName().contains("-" + profile + "."));

@@ -57,7 +57,8 @@ final class TestSandbox implements BeanFactoryPostProcessor, PriorityOrdered, Au
 
     /** A database that the test opens itself, in its methods or in a {@code TestConfiguration}, has no sandbox. */
     private Sandbox choose() {
-        if (Arrays.stream(beans.getBeanDefinitionNames()).noneMatch(beans::isCurrentlyInCreation) || isInTestConfiguration()) {
+        if (Arrays.stream(beans.getBeanDefinitionNames()).noneMatch(beans::isCurrentlyInCreation)
+                || isInTestConfiguration()) {
             return Sandbox.NONE;
         }
         return new Sandbox(
@@ -68,7 +69,8 @@ final class TestSandbox implements BeanFactoryPostProcessor, PriorityOrdered, Au
     private static boolean isInTestConfiguration() {
         Method factory = SimpleInstantiationStrategy.getCurrentlyInvokedFactoryMethod();
         return factory != null
-                && MergedAnnotations.from(factory.getDeclaringClass()).isPresent("org.springframework.boot.test.context.TestComponent");
+                && MergedAnnotations.from(factory.getDeclaringClass())
+                        .isPresent("org.springframework.boot.test.context.TestComponent");
     }
 
     private synchronized Path temporary(Path configured) {

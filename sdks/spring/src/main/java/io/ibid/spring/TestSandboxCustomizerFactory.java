@@ -20,7 +20,8 @@ final class TestSandboxCustomizerFactory implements ContextCustomizerFactory {
     private record Customizer() implements ContextCustomizer {
         @Override
         public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
-            TestProperties properties = new TestProperties(context.getEnvironment(), List.of(configuration.getActiveProfiles()));
+            TestProperties properties =
+                    new TestProperties(context.getEnvironment(), List.of(configuration.getActiveProfiles()));
             RootBeanDefinition sandbox = new RootBeanDefinition(TestSandbox.class);
             sandbox.getConstructorArgumentValues().addGenericArgumentValue(properties);
             sandbox.getConstructorArgumentValues().addGenericArgumentValue(context.getBeanFactory());

@@ -95,7 +95,12 @@ final class ApplicationMapperTest {
 
     @SpringBootTest(
             classes = App.class,
-            properties = {"ibid.database=shop", SNAKE_CASE, "ibid.use-application-mapper=true", "ibid.sync.auto-start=true"})
+            properties = {
+                "ibid.database=shop",
+                SNAKE_CASE,
+                "ibid.use-application-mapper=true",
+                "ibid.sync.auto-start=true"
+            })
     static final class Snake {}
 
     @SpringBootTest(classes = App.class, properties = "ibid.database=shop")
@@ -238,7 +243,10 @@ final class ApplicationMapperTest {
 
     @Test
     void a_naming_strategy_stops_the_start_until_the_application_chooses(@TempDir Path folder) {
-        runner(folder).withPropertyValues(SNAKE_CASE).run(context -> assertThat(context).getFailure().hasMessageContaining("ibid.use-application-mapper=true"));
+        runner(folder)
+                .withPropertyValues(SNAKE_CASE)
+                .run(context ->
+                        assertThat(context).getFailure().hasMessageContaining("ibid.use-application-mapper=true"));
     }
 
     @Test

@@ -2,9 +2,6 @@ package io.ibid.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.beans.factory.ObjectProvider;
-import java.util.List;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -15,6 +12,7 @@ import io.ibid.testkit.Wait;
 import jakarta.annotation.PreDestroy;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,9 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
 
 final class DatabaseLifecycleTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(DatabaseLifecycle.class);
@@ -106,7 +106,9 @@ final class DatabaseLifecycleTest {
     @Test
     void the_writes_of_a_destroyed_bean_that_looks_the_database_up_are_delivered() {
         receiver().run(receiver -> {
-            app("sender", "ibid.peers.connect=" + address).withBean(LookingWriter.class).run(sender -> assertThat(sender).hasNotFailed());
+            app("sender", "ibid.peers.connect=" + address)
+                    .withBean(LookingWriter.class)
+                    .run(sender -> assertThat(sender).hasNotFailed());
             assertDeliveredTo(receiver);
         });
     }
@@ -141,7 +143,12 @@ final class DatabaseLifecycleTest {
     @Test
     void a_temporary_database_closes_without_a_warning() {
         offline()
-                .withInitializer(context -> ((GenericApplicationContext) context).registerBean(TestSandbox.class, () -> new TestSandbox(new TestProperties(context.getEnvironment(), List.of()), context.getBeanFactory())))
+                .withInitializer(context -> ((GenericApplicationContext) context)
+                        .registerBean(
+                                TestSandbox.class,
+                                () -> new TestSandbox(
+                                        new TestProperties(context.getEnvironment(), List.of()),
+                                        context.getBeanFactory())))
                 .withPropertyValues("ibid.directory=", "ibid.sync.auto-start=false", "ibid.login.token=${UNSET}")
                 .run(context -> assertThat(context).hasNotFailed());
         assertThat(warnings.list).isEmpty();

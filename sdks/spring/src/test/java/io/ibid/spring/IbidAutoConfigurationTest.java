@@ -3,7 +3,6 @@ package io.ibid.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Map;
 import io.ibid.Ditto;
 import io.ibid.DittoAuthenticator;
 import io.ibid.DittoConfig;
@@ -18,6 +17,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -115,9 +115,17 @@ final class IbidAutoConfigurationTest {
 
     @Test
     void an_object_is_set_by_its_fields() {
-        app("settings.user_collection_sync_scopes.myDrafts=LocalPeerOnly", "settings.user-collection-sync-scopes.my_logs=BigPeerOnly", "settings.dql.strict.mode=true")
-                .run(context -> assertThat(context.getBean(Ditto.class).getConfig().getSystemParameters())
-                        .isEqualTo(Map.of("user_collection_sync_scopes", Map.of("myDrafts", "LocalPeerOnly", "my_logs", "BigPeerOnly"), "dql_strict_mode", true)));
+        app(
+                        "settings.user_collection_sync_scopes.myDrafts=LocalPeerOnly",
+                        "settings.user-collection-sync-scopes.my_logs=BigPeerOnly",
+                        "settings.dql.strict.mode=true")
+                .run(context -> assertThat(
+                                context.getBean(Ditto.class).getConfig().getSystemParameters())
+                        .isEqualTo(Map.of(
+                                "user_collection_sync_scopes",
+                                Map.of("myDrafts", "LocalPeerOnly", "my_logs", "BigPeerOnly"),
+                                "dql_strict_mode",
+                                true)));
     }
 
     @Test

@@ -45,7 +45,8 @@ final class SpringTransactionsTest {
                     manage("initSynchronization");
                     try {
                         steps.accept(ditto);
-                        assertThat(ditto.store.execute("SELECT * FROM notes").getItems()).hasSize(notes);
+                        assertThat(ditto.store.execute("SELECT * FROM notes").getItems())
+                                .hasSize(notes);
                     } finally {
                         manage("clear");
                     }
@@ -62,24 +63,32 @@ final class SpringTransactionsTest {
                 ditto -> ditto.collection("notes").upsert(Map.of("text", "milk")),
                 ditto -> ditto.collection("notes").findAll().remove());
 
-        assertStores(0, ditto -> writes.forEach(write -> assertThatThrownBy(() -> write.accept(ditto))
-                .isInstanceOf(DittoException.class)
-                .hasMessageContaining("ditto.store.transaction")));
+        assertStores(
+                0,
+                ditto -> writes.forEach(write -> assertThatThrownBy(() -> write.accept(ditto))
+                        .isInstanceOf(DittoException.class)
+                        .hasMessageContaining("ditto.store.transaction")));
     }
 
     @Test
     void a_transaction_of_the_store_commits_by_itself() {
-        assertStores(1, ditto -> ditto.store.transaction(transaction -> {
-            transaction.execute(ADD);
-        }));
+        assertStores(
+                1,
+                ditto -> ditto.store.transaction(transaction -> {
+                    transaction.execute(ADD);
+                }));
     }
 
     @Test
     void a_callback_after_the_commit_may_write() {
         assertStores(1, ditto -> {
             Class<?> callback = type("TransactionSynchronization");
-            Object writer = Proxy.newProxyInstance(callback.getClassLoader(), new Class<?>[] {callback}, (proxy, method, arguments) -> ditto.store.execute(ADD));
-            ReflectionTestUtils.invokeMethod(type("TransactionSynchronizationUtils"), "invokeAfterCommit", List.of(writer));
+            Object writer = Proxy.newProxyInstance(
+                    callback.getClassLoader(),
+                    new Class<?>[] {callback},
+                    (proxy, method, arguments) -> ditto.store.execute(ADD));
+            ReflectionTestUtils.invokeMethod(
+                    type("TransactionSynchronizationUtils"), "invokeAfterCommit", List.of(writer));
         });
     }
 

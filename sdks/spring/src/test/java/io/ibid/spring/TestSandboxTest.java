@@ -55,8 +55,12 @@ final class TestSandboxTest {
     }
 
     private static Ditto openReal() {
-        Ditto ditto = DittoFactory.create(new DittoConfig.Builder("notes").persistenceDirectory(realFolder()).serverConnect(url()).build());
-        ditto.auth.setExpirationHandler((database, left) -> database.auth.login("t", "p").thenRun(() -> {}));
+        Ditto ditto = DittoFactory.create(new DittoConfig.Builder("notes")
+                .persistenceDirectory(realFolder())
+                .serverConnect(url())
+                .build());
+        ditto.auth.setExpirationHandler(
+                (database, left) -> database.auth.login("t", "p").thenRun(() -> {}));
         ditto.sync.start();
         return ditto;
     }
@@ -100,16 +104,22 @@ final class TestSandboxTest {
     @SpringBootTest(classes = App.class, properties = REAL)
     static final class Bare extends Placeholders {}
 
-    @SpringBootTest(classes = {App.class, Customizing.class}, properties = "ibid.database=notes")
+    @SpringBootTest(
+            classes = {App.class, Customizing.class},
+            properties = "ibid.database=notes")
     static final class Customized {}
 
     @SpringBootTest(classes = {App.class, Opening.class})
     static final class OwnBean {}
 
-    @SpringBootTest(classes = App.class, properties = {REAL, "ibid.server.url=http://127.0.0.1:${real.port}"})
+    @SpringBootTest(
+            classes = App.class,
+            properties = {REAL, "ibid.server.url=http://127.0.0.1:${real.port}"})
     static final class OwnServerButRealPeer extends Placeholders {}
 
-    @SpringBootTest(classes = App.class, properties = {REAL, "ibid.login.token=t", "ibid.sync.auto-start=true"})
+    @SpringBootTest(
+            classes = App.class,
+            properties = {REAL, "ibid.login.token=t", "ibid.sync.auto-start=true"})
     static final class Asking extends Placeholders {}
 
     @SpringBootTest(classes = App.class, properties = REAL)
@@ -120,7 +130,9 @@ final class TestSandboxTest {
     @TestPropertySource("classpath:real-data-staging.properties")
     static final class AskingByFile extends Placeholders {}
 
-    @SpringBootTest(classes = App.class, properties = {REAL, "ibid.login.token=t", "ibid.peers.connect="})
+    @SpringBootTest(
+            classes = App.class,
+            properties = {REAL, "ibid.login.token=t", "ibid.peers.connect="})
     static final class OwnServer extends Placeholders {
         @DynamicPropertySource
         static void name(DynamicPropertyRegistry properties) {
@@ -128,7 +140,9 @@ final class TestSandboxTest {
         }
     }
 
-    @SpringBootTest(classes = App.class, properties = {REAL, "ibid.directory=${real.folder}-own"})
+    @SpringBootTest(
+            classes = App.class,
+            properties = {REAL, "ibid.directory=${real.folder}-own"})
     static final class OwnDirectory extends Placeholders {}
 
     @SpringBootTest(classes = {App.class, OpeningForTest.class})
@@ -150,7 +164,8 @@ final class TestSandboxTest {
             ditto.sync.start();
 
             assertThat(ditto.sync.isActive()).isFalse();
-            assertThat(ditto.auth.login("t", "p").toCompletableFuture().join().exception()).hasMessageContaining("ibid.sync.auto-start=true");
+            assertThat(ditto.auth.login("t", "p").toCompletableFuture().join().exception())
+                    .hasMessageContaining("ibid.sync.auto-start=true");
             assertThat(ditto.getAbsolutePersistenceDirectory()).contains("ibid-test-");
         });
     }

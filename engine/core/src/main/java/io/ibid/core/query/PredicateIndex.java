@@ -1,10 +1,10 @@
 package io.ibid.core.query;
 
-import io.ibid.core.value.ValueKey;
 import io.ibid.core.query.data.Navigation;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import io.ibid.core.value.ValueKey;
 import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,8 +1,8 @@
 package io.ibid.web.compiler;
 
-import io.ibid.web.classlib.SeededHash;
 import io.ibid.web.classlib.Checked;
 import io.ibid.web.classlib.CollectionStandIns;
+import io.ibid.web.classlib.SeededHash;
 import io.ibid.web.classlib.TextStandIns;
 import org.teavm.model.AccessLevel;
 import org.teavm.model.ClassHierarchy;
@@ -34,7 +34,10 @@ final class LibraryPatches {
             case "java.lang.String" -> addLatin1Constructor(type, hierarchy);
             case "java.lang.System" -> checkOverflow(method(type, "arraycopy").getProgram());
             case "java.util.TreeMap$EntryIterator" -> checkEndAfterRemoval(type);
-            case "java.util.HashMap", "java.util.LinkedHashMap", "java.util.TemplateCollections$NElementSet", "java.util.TemplateCollections$NEtriesMap" ->
+            case "java.util.HashMap",
+                    "java.util.LinkedHashMap",
+                    "java.util.TemplateCollections$NElementSet",
+                    "java.util.TemplateCollections$NEtriesMap" ->
                 type.getMethods().forEach(LibraryPatches::seedHashes);
             case "java.util.stream.impl.SimpleStreamImpl",
                     "java.util.stream.intimpl.SimpleIntStreamImpl",

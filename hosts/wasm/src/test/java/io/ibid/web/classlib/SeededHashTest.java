@@ -45,7 +45,12 @@ class SeededHashTest {
             List<Object> keys = IntStream.range(0, KEYS).mapToObj(kind).toList();
 
             assertThat(keys.stream().map(Object::hashCode).distinct()).hasSize(1);
-            assertThat(keys.stream().map(key -> SeededHash.of(key) % KEYS).distinct().count()).as("%s", keys.getFirst()).isGreaterThan(KEYS / 4);
+            assertThat(keys.stream()
+                            .map(key -> SeededHash.of(key) % KEYS)
+                            .distinct()
+                            .count())
+                    .as("%s", keys.getFirst())
+                    .isGreaterThan(KEYS / 4);
         }
     }
 

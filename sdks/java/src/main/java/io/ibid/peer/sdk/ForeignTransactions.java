@@ -36,7 +36,11 @@ public final class ForeignTransactions {
 
     private static boolean isMutation(OpenDatabase database, String statement) {
         try {
-            return database.engine().runner().prepare(statement, ExecuteOptions.FLEXIBLE).kind().isMutation();
+            return database.engine()
+                    .runner()
+                    .prepare(statement, ExecuteOptions.FLEXIBLE)
+                    .kind()
+                    .isMutation();
         } catch (IbidException invalid) { // its run fails in the same way, and reports that
             return false;
         }

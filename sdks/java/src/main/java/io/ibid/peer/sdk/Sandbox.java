@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param directory returns the directory to use in place of the configured one
  * @param whyOffline why the database neither syncs nor logs in, with the remedy; null if it may
  */
-public record Sandbox(UnaryOperator<Path> directory, @Nullable String whyOffline) {
+public record Sandbox(
+        UnaryOperator<Path> directory, @Nullable String whyOffline) {
     public static final Sandbox NONE = new Sandbox(UnaryOperator.identity(), null);
 
     private static final ThreadLocal<Supplier<Sandbox>> CHOICE = new ThreadLocal<>();

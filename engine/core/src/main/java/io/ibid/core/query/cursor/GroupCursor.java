@@ -1,11 +1,11 @@
 package io.ibid.core.query.cursor;
 
-import io.ibid.core.value.ValueKey;
 import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Comparison;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.value.Value;
+import io.ibid.core.value.ValueKey;
 import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
