@@ -42,7 +42,7 @@ public final class DittoAuthenticator {
     private final HostedSync sync;
     private final LoginStatus loginStatus;
     private final Stages stages;
-    private final Sandbox sandbox = Sandbox.current();
+    private final Sandbox sandbox;
     private final Set<Thread> loginThreads = Collections.synchronizedSet(new HashSet<>());
     private final Watches watches;
     private final Supplier<Ditto> ditto;
@@ -59,6 +59,7 @@ public final class DittoAuthenticator {
             Supplier<Ditto> ditto) {
         this.logins = database.sync().logins();
         this.server = server;
+        this.sandbox = Sandbox.of(database.directory());
         this.sync = sync;
         this.loginStatus = database.engine().newLoginStatus(server);
         this.stages = stages;

@@ -174,7 +174,7 @@ public final class DittoFactory {
         Path directory = AppDirectory.resolve(
                 Host.current().rootDirectory(), config.getDatabaseId(), config.getPersistenceDirectory());
         DittoEncryptionKey key = config.getEncryptionKey();
-        return DatabaseOptions.peer(Sandbox.current().directory().apply(directory), config.getDatabaseId())
+        return DatabaseOptions.peer(Sandbox.of(directory).directory(), config.getDatabaseId())
                 .encryptedWith(key == null ? null : key.key());
     }
 }

@@ -37,13 +37,14 @@ public final class DittoSync {
     private final HostedSync hosted;
     private final @Nullable DittoAuthenticator auth;
     private final Arrivals arrivals;
-    private final Sandbox sandbox = Sandbox.current();
+    private final Sandbox sandbox;
     private final Set<DittoSyncSubscription> subscriptions = ConcurrentHashMap.newKeySet();
 
     DittoSync(OpenDatabase database, Stages stages, HostedSync hosted, @Nullable DittoAuthenticator auth) {
         this.database = database;
         this.stages = stages;
         this.hosted = hosted;
+        this.sandbox = Sandbox.of(database.directory());
         this.auth = auth;
         this.arrivals = new Arrivals(database, stages);
     }

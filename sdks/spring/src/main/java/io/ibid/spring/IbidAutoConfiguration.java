@@ -4,7 +4,6 @@ import io.ibid.Ditto;
 import io.ibid.DittoAuthenticator;
 import io.ibid.DittoConfig;
 import io.ibid.peer.sdk.Jackson3Mapper;
-import io.ibid.peer.sdk.Sandbox;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.InitializingBean;
@@ -113,7 +112,7 @@ public final class IbidAutoConfiguration {
                 ObjectProvider<DittoConfigCustomizer> customizers,
                 DittoAuthenticator.@Nullable ExpirationHandler login) {
             boolean startsSync =
-                    properties.sync().autoStart() && Sandbox.current().whyOffline() == null;
+                    properties.sync().autoStart() && (test == null || test.allowsSync());
             ConfiguredDatabase database = new ConfiguredDatabase(properties, startsSync, login);
             DittoConfig.Builder config = database.config();
             customizers.orderedStream().forEach(customizer -> customizer.customize(config));

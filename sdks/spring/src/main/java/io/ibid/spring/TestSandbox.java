@@ -1,5 +1,9 @@
 package io.ibid.spring;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.WeakHashMap;
+import java.util.Set;
+import java.util.Collections;
 import io.ibid.peer.sdk.Sandbox;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,15 +28,20 @@ import org.springframework.util.FileSystemUtils;
  * stays offline, unless the test asks otherwise. Spring creates this bean before the {@link FinalClosing}, and so deletes
  * the directories after the databases have closed.
  */
-final class TestSandbox implements BeanFactoryPostProcessor, PriorityOrdered, AutoCloseable {
+final class TestSandbox implements BeanFactoryPostProcessor, PriorityOrdered, Sandbox.Chooser, AutoCloseable {
     private static final String WHY_OFFLINE = "a test of Spring stays away from the application's server and peers."
             + " To reach them, write @SpringBootTest(properties = \"ibid.sync.auto-start=true\")";
 
     private final TestProperties properties;
     private final ConfigurableListableBeanFactory beans;
 
-    /** The temporary directories, by the configured ones. */
-    private final Map<Path, Path> directories = new HashMap<>();
+    /** The threads that have created a bean. Any thread may create a lazy one. */
+    private final Set<Thread> creators = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    /** By the configured directory and by its replacement. They also apply if the application opens or deletes it later. */
+    private final Map<Path, Sandbox> sandboxes = new ConcurrentHashMap<>();
+
+    private final Set<Path> temporary = ConcurrentHashMap.newKeySet();
 
     TestSandbox(TestProperties properties, ConfigurableListableBeanFactory beans) {
         this.properties = properties;
@@ -49,21 +58,35 @@ final class TestSandbox implements BeanFactoryPostProcessor, PriorityOrdered, Au
         factory.addBeanPostProcessor(new InstantiationAwareBeanPostProcessor() {
             @Override
             public @Nullable Object postProcessBeforeInstantiation(Class<?> type, String name) {
-                Sandbox.chooseWith(TestSandbox.this::choose); // any thread may create a lazy bean
+                creators.add(Thread.currentThread());
                 return null;
             }
         });
+        Sandbox.add(this);
     }
 
-    /** A database that the test opens itself, in its methods or in a {@code TestConfiguration}, has no sandbox. */
-    private Sandbox choose() {
-        if (Arrays.stream(beans.getBeanDefinitionNames()).noneMatch(beans::isCurrentlyInCreation)
-                || isInTestConfiguration()) {
-            return Sandbox.NONE;
+    /** Leaves alone what the test opens itself: another directory in its methods, or any in a {@code TestConfiguration}. */
+    @Override
+    public @Nullable Sandbox choose(Path directory) {
+        Sandbox known = sandboxes.get(directory);
+        if (known != null || !isCreatingBean()) {
+            return known;
         }
-        return new Sandbox(
-                properties.asksForDirectory() ? UnaryOperator.identity() : this::temporary,
-                properties.asksForSync() ? null : WHY_OFFLINE);
+        Sandbox sandbox = isInTestConfiguration()
+                ? new Sandbox(directory, null)
+                : new Sandbox(properties.asksForDirectory() ? directory : newDirectory(), allowsSync() ? null : WHY_OFFLINE);
+        sandboxes.put(directory, sandbox);
+        sandboxes.put(sandbox.directory(), sandbox);
+        return sandbox;
+    }
+
+    boolean allowsSync() {
+        return properties.asksForSync();
+    }
+
+    private boolean isCreatingBean() {
+        return creators.contains(Thread.currentThread())
+                && Arrays.stream(beans.getBeanDefinitionNames()).anyMatch(beans::isCurrentlyInCreation);
     }
 
     private static boolean isInTestConfiguration() {
@@ -73,24 +96,25 @@ final class TestSandbox implements BeanFactoryPostProcessor, PriorityOrdered, Au
                         .isPresent("org.springframework.boot.test.context.TestComponent");
     }
 
-    private synchronized Path temporary(Path configured) {
-        return directories.computeIfAbsent(configured, unused -> {
-            try {
-                return Files.createTempDirectory("ibid-test-").toAbsolutePath();
-            } catch (IOException e) {
-                throw new UncheckedIOException("Cannot create the test's directory in java.io.tmpdir", e);
-            }
-        });
+    private Path newDirectory() {
+        try {
+            Path directory = Files.createTempDirectory("ibid-test-").toRealPath();
+            temporary.add(directory);
+            return directory;
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot create the test's directory in java.io.tmpdir", e);
+        }
     }
 
     /** Returns whether the database is deleted with this context. */
-    synchronized boolean isTemporary(String directory) {
-        return directories.containsValue(Path.of(directory));
+    boolean isTemporary(String directory) {
+        return temporary.contains(Path.of(directory));
     }
 
     @Override
-    public synchronized void close() throws IOException {
-        for (Path directory : directories.values()) {
+    public void close() throws IOException {
+        Sandbox.remove(this);
+        for (Path directory : temporary) {
             FileSystemUtils.deleteRecursively(directory);
         }
     }

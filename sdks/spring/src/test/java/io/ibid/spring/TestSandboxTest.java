@@ -2,6 +2,7 @@ package io.ibid.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.CompletableFuture;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
@@ -55,8 +56,12 @@ final class TestSandboxTest {
     }
 
     private static Ditto openReal() {
+        return open(realFolder());
+    }
+
+    private static Ditto open(Path directory) {
         Ditto ditto = DittoFactory.create(new DittoConfig.Builder("notes")
-                .persistenceDirectory(realFolder())
+                .persistenceDirectory(directory)
                 .serverConnect(url())
                 .build());
         ditto.auth.setExpirationHandler(
@@ -196,11 +201,22 @@ final class TestSandboxTest {
     }
 
     @Test
+    void an_application_that_opens_its_database_again_stays_away_from_real_data() {
+        run(OwnBean.class, ditto -> {
+            ditto.close();
+            try (Ditto again = CompletableFuture.supplyAsync(TestSandboxTest::openReal).join()) {
+                assertThat(again.sync.isActive()).isFalse();
+                assertThat(again.getAbsolutePersistenceDirectory()).isEqualTo(ditto.getAbsolutePersistenceDirectory());
+            }
+        });
+    }
+
+    @Test
     void a_test_method_opens_what_it_names() {
         run(Bare.class, ditto -> {
-            try (Ditto own = openReal()) {
+            try (Ditto own = open(folder.resolve("other"))) {
                 assertThat(own.sync.isActive()).isTrue();
-                assertThat(own.getAbsolutePersistenceDirectory()).endsWith("real");
+                assertThat(own.getAbsolutePersistenceDirectory()).endsWith("other");
             }
         });
     }

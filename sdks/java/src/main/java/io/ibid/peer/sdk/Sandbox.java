@@ -1,31 +1,43 @@
 package io.ibid.peer.sdk;
 
 import java.nio.file.Path;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a database away from real data, whatever its configuration says. A test framework uses it while the code of the
- * tested application opens the database.
+ * Keeps a database away from real data, whatever its configuration says. A test framework chooses it for the databases
+ * that the tested application opens.
  *
- * @param directory returns the directory to use in place of the configured one
+ * @param directory replaces the configured one
  * @param whyOffline why the database neither syncs nor logs in, with the remedy; null if it may
  */
-public record Sandbox(
-        UnaryOperator<Path> directory, @Nullable String whyOffline) {
-    public static final Sandbox NONE = new Sandbox(UnaryOperator.identity(), null);
+public record Sandbox(Path directory, @Nullable String whyOffline) {
+    /** The newest comes first. */
+    private static final List<Chooser> CHOOSERS = new CopyOnWriteArrayList<>();
 
-    private static final ThreadLocal<Supplier<Sandbox>> CHOICE = new ThreadLocal<>();
-
-    /** Lets a supplier choose the sandbox of each database that the calling thread opens, deletes or encrypts. */
-    public static void chooseWith(Supplier<Sandbox> choice) {
-        CHOICE.set(choice);
+    /** Is asked on the thread that opens, deletes or encrypts a database. */
+    public interface Chooser {
+        /** Returns the sandbox for a configured directory or for its replacement, or null to leave the database alone. */
+        @Nullable Sandbox choose(Path directory);
     }
 
-    /** Returns the sandbox of the calling thread. */
-    public static Sandbox current() {
-        Supplier<Sandbox> choice = CHOICE.get();
-        return choice == null ? NONE : choice.get();
+    public static void add(Chooser chooser) {
+        CHOOSERS.add(0, chooser);
+    }
+
+    public static void remove(Chooser chooser) {
+        CHOOSERS.remove(chooser);
+    }
+
+    /** Returns the sandbox of the database in this directory. Outside a test it changes nothing. */
+    public static Sandbox of(Path directory) {
+        for (Chooser chooser : CHOOSERS) {
+            Sandbox chosen = chooser.choose(directory);
+            if (chosen != null) {
+                return chosen;
+            }
+        }
+        return new Sandbox(directory, null);
     }
 }
