@@ -1,13 +1,13 @@
 package io.ibid.bridge;
 
 import io.ibid.core.env.Logs;
-import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.peer.platform.Threads;
 import io.ibid.peer.platform.Uninterruptibly;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 
@@ -28,6 +28,7 @@ final class LostLocks {
 
     private volatile boolean hasOverflowed;
     private volatile boolean isStopped;
+    private volatile boolean haveCallsFailed;
 
     /** @param failCalls fails the calls in flight without taking a lock of the library. It may run repeatedly */
     LostLocks(long sampleMs, Runnable failCalls) {
@@ -63,13 +64,16 @@ final class LostLocks {
 
     private void watch() {
         Map<Thread, Integer> blocked = new HashMap<>();
-        while (!isStopped) {
-            blocked = sample(blocked);
+        while (!haveCallsFailed) {
+            try {
+                blocked = sample(blocked);
+            } catch (OutOfMemoryError stillFull) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(sampleMs)); // the next sample tries again
+            }
         }
     }
 
     /** Takes and returns the library's threads that wait for a monitor, each with its number of samples in a row. */
-    @RetriedOnFullHeap
     private Map<Thread, Integer> sample(Map<Thread, Integer> before) {
         Uninterruptibly.await(() -> Thread.sleep(sampleMs));
         Map<Thread, Integer> blocked = new HashMap<>();
@@ -80,7 +84,7 @@ final class LostLocks {
                 blocked.put(thread, before.getOrDefault(thread, 0) + 1);
             }
         }
-        if (blocked.containsValue(SAMPLES_MAX)) {
+        if (isStopped || blocked.containsValue(SAMPLES_MAX)) {
             stop();
         }
         return blocked;
@@ -98,10 +102,10 @@ final class LostLocks {
     }
 
     /** The log comes last, since the lost lock may be its own. */
-    @RetriedOnFullHeap
     private void stop() {
         isStopped = true;
         failCalls.run();
+        haveCallsFailed = true;
         LOG.error("{}", Errors.lostLock().getMessage());
     }
 

@@ -111,8 +111,7 @@ public final class IbidAutoConfiguration {
                 @Nullable TestSandbox test,
                 ObjectProvider<DittoConfigCustomizer> customizers,
                 DittoAuthenticator.@Nullable ExpirationHandler login) {
-            boolean startsSync =
-                    properties.sync().autoStart() && (test == null || test.allowsSync());
+            boolean startsSync = properties.sync().autoStart() && (test == null || test.allowsSync());
             ConfiguredDatabase database = new ConfiguredDatabase(properties, startsSync, login);
             DittoConfig.Builder config = database.config();
             customizers.orderedStream().forEach(customizer -> customizer.customize(config));

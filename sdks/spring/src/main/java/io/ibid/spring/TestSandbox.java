@@ -1,9 +1,5 @@
 package io.ibid.spring;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.WeakHashMap;
-import java.util.Set;
-import java.util.Collections;
 import io.ibid.peer.sdk.Sandbox;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,9 +7,11 @@ import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -74,7 +72,8 @@ final class TestSandbox implements BeanFactoryPostProcessor, PriorityOrdered, Sa
         }
         Sandbox sandbox = isInTestConfiguration()
                 ? new Sandbox(directory, null)
-                : new Sandbox(properties.asksForDirectory() ? directory : newDirectory(), allowsSync() ? null : WHY_OFFLINE);
+                : new Sandbox(
+                        properties.asksForDirectory() ? directory : newDirectory(), allowsSync() ? null : WHY_OFFLINE);
         sandboxes.put(directory, sandbox);
         sandboxes.put(sandbox.directory(), sandbox);
         return sandbox;

@@ -2,7 +2,6 @@ package io.ibid.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.CompletableFuture;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -204,7 +204,8 @@ final class TestSandboxTest {
     void an_application_that_opens_its_database_again_stays_away_from_real_data() {
         run(OwnBean.class, ditto -> {
             ditto.close();
-            try (Ditto again = CompletableFuture.supplyAsync(TestSandboxTest::openReal).join()) {
+            try (Ditto again =
+                    CompletableFuture.supplyAsync(TestSandboxTest::openReal).join()) {
                 assertThat(again.sync.isActive()).isFalse();
                 assertThat(again.getAbsolutePersistenceDirectory()).isEqualTo(ditto.getAbsolutePersistenceDirectory());
             }

@@ -19,7 +19,8 @@ public record Sandbox(Path directory, @Nullable String whyOffline) {
     /** Is asked on the thread that opens, deletes or encrypts a database. */
     public interface Chooser {
         /** Returns the sandbox for a configured directory or for its replacement, or null to leave the database alone. */
-        @Nullable Sandbox choose(Path directory);
+        @Nullable
+        Sandbox choose(Path directory);
     }
 
     public static void add(Chooser chooser) {
