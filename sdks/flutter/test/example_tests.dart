@@ -51,7 +51,9 @@ void exampleTests() {
   });
 
   testOnLinux('the app shows refused work', (tester) async {
-    await tester.pumpWidget(TasksApp(await tester.open(user: 'guest')));
+    final ditto = await tester.open(user: 'guest');
+    await tester.execute(ditto, "ALTER SYSTEM SET forbidden_writes = 'WARN'");
+    await tester.pumpWidget(TasksApp(ditto));
     await tester.see(find.text('Online'));
     await tester.addTask(0, 'milk');
     await tester.see(find.textContaining('1 refused'));
