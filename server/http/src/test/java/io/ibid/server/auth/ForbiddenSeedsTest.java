@@ -88,6 +88,18 @@ final class ForbiddenSeedsTest {
     }
 
     @Test
+    void a_wait_from_before_the_first_login_ends_although_its_seed_stays_local() {
+        CompletableFuture<Void> arrival;
+        try (DittoQueryResult seeded = app.store.execute(SEED)) {
+            arrival = app.getSync().whenSyncedToServer(seeded.getCommitId()).toCompletableFuture();
+        }
+        logIn("waiter");
+        app.sync.start();
+        Wait.until(arrival::isDone);
+        assertThat(arrival).isCompleted();
+    }
+
+    @Test
     void a_permitted_seed_replaces_a_forbidden_one() throws IOException {
         logIn("waiter");
         run(FORGED);

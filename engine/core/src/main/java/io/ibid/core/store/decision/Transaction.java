@@ -12,6 +12,7 @@ import io.ibid.core.crdt.Hint;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.InitialContent;
 import io.ibid.core.crdt.Known;
+import io.ibid.core.crdt.LocalSeed;
 import io.ibid.core.crdt.ManyWriters;
 import io.ibid.core.crdt.Node;
 import io.ibid.core.crdt.VersionVector;
@@ -661,6 +662,9 @@ public final class Transaction implements Target {
         note(pending);
         Dot dot = pending.dot();
         if (dot == null) {
+            if (LocalSeed.is(vv)) {
+                throw new AssertionError("a write builds on the local seed " + pending.key + ", which would then sync");
+            }
             long time = HybridClock.timeFor(vv.isEmpty() ? removedEvents(pending) : vv, tick());
             if (time != hlc && head.adopt(time)) {
                 hlc = time;
