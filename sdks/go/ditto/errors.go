@@ -88,6 +88,7 @@ const (
 	ErrStoreCorrupt                             ErrorCode = "store/corrupt"
 	ErrStoreCRDT                                ErrorCode = "store/crdt"
 	ErrStoreDocumentID                          ErrorCode = "store/document-id"
+	ErrStoreDocumentNotFound                    ErrorCode = "store/document-not-found"
 	ErrStoreFailedToCreateAttachment            ErrorCode = "store/failed-to-create-attachment"
 	ErrStoreFailedToFetchAttachment             ErrorCode = "store/failed-to-fetch-attachment"
 	ErrStoreFormat                              ErrorCode = "store/format"

@@ -64,6 +64,7 @@ impl DittoError {
             "io/not-found" => IoNotFound,
             "io/permission-denied" => IoPermissionDenied,
             "store/document-id" => StoreDocumentId,
+            "store/document-not-found" => StoreDocumentNotFound,
             "store/persistence-directory-locked" => LockedDittoWorkingDirectory,
             "store/transaction-read-only" => StoreTransactionReadOnly,
             "store/transaction-timeout" => StoreTransactionTimeout,
@@ -173,6 +174,8 @@ pub enum CoreApiErrorKind {
     StoreDatabase,
     /// A document's id is invalid.
     StoreDocumentId,
+    /// A save has found no document.
+    StoreDocumentNotFound,
     /// Running a statement has failed, or the login does not permit it.
     StoreQuery,
     /// A read-only transaction has tried to write.

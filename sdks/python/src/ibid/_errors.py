@@ -62,6 +62,7 @@ class ErrorCode(str, enum.Enum):
     STORE_CORRUPT = "store/corrupt"
     STORE_CRDT = "store/crdt"
     STORE_DOCUMENT_ID = "store/document-id"
+    STORE_DOCUMENT_NOT_FOUND = "store/document-not-found"
     STORE_FAILED_TO_CREATE_ATTACHMENT = "store/failed-to-create-attachment"
     STORE_FAILED_TO_FETCH_ATTACHMENT = "store/failed-to-fetch-attachment"
     STORE_FORMAT = "store/format"

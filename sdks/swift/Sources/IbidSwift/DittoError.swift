@@ -33,7 +33,7 @@ public enum DittoError: Error, Hashable {
         case expirationHandlerMissing, failedToAuthenticate
         case backendError, queryArgumentsInvalid, queryEvaluation, queryExecution, queryInvalid, queryParameter
         case queryNotSupported, attachmentFileNotFound, attachmentFilePermissionDenied, attachmentNotFound
-        case attachmentTokenInvalid, closed, crdtError, documentID, failedToCreateAttachment
+        case attachmentTokenInvalid, closed, crdtError, documentID, documentNotFound, failedToCreateAttachment
         case failedToFetchAttachment, failedToInitializeDittoDirectory, persistenceDirectoryLocked
         case transactionReadOnly, transactionTimeout
         case keyInvalid, keyRequired, keyUnexpected, metadataCorrupt, unsupportedScheme
@@ -139,6 +139,7 @@ extension DittoError {
         "store/corrupt": (.store, .backendError),
         "store/crdt": (.store, .crdtError),
         "store/document-id": (.store, .documentID),
+        "store/document-not-found": (.store, .documentNotFound),
         "store/failed-to-create-attachment": (.store, .failedToCreateAttachment),
         "store/failed-to-fetch-attachment": (.store, .failedToFetchAttachment),
         "store/format": (.store, .failedToInitializeDittoDirectory),

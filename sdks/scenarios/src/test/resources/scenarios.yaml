@@ -140,7 +140,7 @@
     - open: till
     - execute: UPDATE lists APPLY CHANGES FROM :read TO :edited WHERE _id = 'l'
       args: {read: {title: milk}, edited: {title: oat milk}}
-      error: query/execution
+      error: store/document-not-found
 
 - name: an argument of an UPDATE keeps an equal float, and a literal changes its type
   steps:

@@ -291,7 +291,7 @@ class SaveTest {
         assertThatThrownBy(() -> peer.run(save("'a'", "'b'")))
                 .isInstanceOfSatisfying(
                         IbidException.class,
-                        failure -> assertThat(failure.code()).isEqualTo(ErrorCode.QUERY_EXECUTION));
+                        failure -> assertThat(failure.code()).isEqualTo(ErrorCode.STORE_DOCUMENT_NOT_FOUND));
     }
 
     @Test

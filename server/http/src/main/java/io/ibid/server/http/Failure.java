@@ -161,6 +161,7 @@ public record Failure(int status, String code, String description, Map<String, S
                     VALIDATION,
                     SDK_UNSUPPORTED -> 400;
             case PERMISSION_DENIED -> 401;
+            case STORE_DOCUMENT_NOT_FOUND -> 404;
             case STORE_CLOSED, CLUSTER_UNAVAILABLE -> 503;
             case CLUSTER_OUTCOME_UNKNOWN -> 504;
             case STORE_QUOTA -> 507;

@@ -122,6 +122,7 @@ final class ExecuteTest {
         "query/parameter, 400, select",
         "query/arguments-invalid, 400, select",
         "store/document-id, 400, select",
+        "store/document-not-found, 404, select",
         "store/backend, 500, select",
         "store/closed, 503, select"
     })

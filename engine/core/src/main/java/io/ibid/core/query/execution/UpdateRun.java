@@ -98,7 +98,7 @@ final class UpdateRun {
                     "APPLY CHANGES found no document in " + update.target().collection()
                             + ", and has saved nothing. The document may have been deleted or evicted."
                             + " To keep the edited copy, insert it";
-            throw execution.placed(new IbidException(ErrorCode.QUERY_EXECUTION, message), copies.at());
+            throw execution.placed(new IbidException(ErrorCode.STORE_DOCUMENT_NOT_FOUND, message), copies.at());
         }
         return outcome.result();
     }
