@@ -97,6 +97,13 @@ class SubscriptionsAcceptanceTest {
         Wait.until(() -> Peers.count(ditto, "jobs") == 2);
         ditto.sync.stop();
         ditto.store.execute(orphans).close();
+        ditto.store.execute("EVICT FROM jobs WHERE _id = 2").close();
+        assertThatThrownBy(() -> ditto.store.execute(orphans)).hasMessageContaining("may not hold all");
+
+        ditto.sync.start();
+        Wait.until(() -> Peers.count(ditto, "jobs") == 2);
+        ditto.store.execute("INSERT INTO photos DOCUMENTS ({'job': 8})").close();
+        ditto.store.execute(orphans).close();
         assertThat(Peers.count(ditto, "photos WHERE _id = 'live'"))
                 .isEqualTo(Peers.count(ditto, "photos"))
                 .isEqualTo(1);

@@ -64,6 +64,7 @@ final class MistakeCases extends Dice {
             "address.street = address.<street> || '!'",
             "address -> (street = upper(address.<street>))",
             "address = {«'street'¦street»: 'New'}",
+            "spot = object_put(spot, 'north', spot.<north> + :amount)",
             "spot = {'north': :place.<north>, 'east': spot.<east>}",
             "lines = ARRAY {'_id': l._id, 'amount': l.<amount> + «ifmissing(l.extra, 0)¦l.extra», 'extra': l.extra}"
                     + " FOR l IN <lines> END");

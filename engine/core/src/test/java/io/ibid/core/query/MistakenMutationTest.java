@@ -39,6 +39,8 @@ class MistakenMutationTest {
             UPDATE bills SET pair = [pair[0], tip]                                          | remove pair[1]
             UPDATE bills SET lines = ARRAY l.nn FOR l IN lines END                          | an element of lines
             UPDATE bills SET lines = ARRAY {'_id': l._id, 'n': l.n + l.more} FOR l IN lines END | remove lines[0].n
+            UPDATE bills SET lines = ARRAY object_put(l, 'n', l.more) FOR l IN lines END    | remove lines[0].n
+            UPDATE bills SET owner = ARRAY o FOR o IN owner END                             | does not fit
             UPDATE bills SET geo = {lat: 3}                                                 | write 'lat'
             DELETE FROM bills WHERE _id NOT IN (:keep)                                      | write IN :keep
             DELETE FROM bills WHERE _id NOT IN [:keep]                                      | write IN :keep

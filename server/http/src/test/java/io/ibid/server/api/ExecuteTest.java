@@ -45,6 +45,15 @@ final class ExecuteTest {
     }
 
     @Test
+    void an_integer_beyond_64_bits_is_rejected_by_name() throws Exception {
+        String body = "{\"statement\":\"ROWS 0 0\",\"args\":{\"iccid\":89000000000000000123}}";
+        HttpResponse<String> response =
+                server.send(server.request("/api/v5/store/execute").POST(BodyPublishers.ofString(body)));
+        assertThat(response.statusCode()).isEqualTo(400);
+        assertThat(response.body()).contains("the field iccid is an integer beyond 64 bits");
+    }
+
+    @Test
     void a_select_answers_with_the_whole_envelope() throws Exception {
         HttpResponse<String> response = server.execute("ROWS 2 3");
         assertThat(response.statusCode()).isEqualTo(200);

@@ -94,6 +94,9 @@ public final class Execution {
     }
 
     public Result update(Program.Update update, Target target) {
+        if (!update.risks().negated().isEmpty()) {
+            subqueries.runners().forEach(SubqueryRunner::keepIncomplete);
+        }
         return new UpdateRun(this, update, target).run();
     }
 

@@ -63,7 +63,7 @@ final class LostValues {
         }
         Value stored = row.field(path);
         if (isLostToNull && !Truth.isAbsent(stored)) {
-            throw loss(path.toString(), row, "an operand is NULL", "coalesce(operand, default)");
+            throw loss(path.toString(), row, "an operand is NULL or does not fit", "coalesce(operand, default)");
         }
         String lost =
                 Truth.isMissing(value) && !Truth.isMissing(stored) ? path.toString() : inField(path, stored, value);
@@ -83,10 +83,13 @@ final class LostValues {
         }
     }
 
-    /** Returns whether an operand is an operation or a strict function of the assigned field itself. */
+    /** Returns whether an operand is an operation, a comprehension or a strict function of the assigned field itself. */
     private static boolean calculatesWith(Expression operand, Path path) {
         Function function = operand instanceof Expression.Call call ? Functions.find(call.name()) : null;
-        return (operand instanceof Expression.Operation || (function != null && function.strict()))
+        return (operand instanceof Expression.Operation
+                        || operand instanceof Expression.ArrayComprehension
+                        || operand instanceof Expression.ObjectComprehension
+                        || (function != null && function.strict()))
                 && Trees.any(
                         operand,
                         node -> node instanceof Expression.Field field

@@ -304,7 +304,11 @@ public final class Compiler {
             case Expression.Cast cast -> operators.cast(cast);
             case Expression.Call call -> {
                 hasVolatileCall |= isVolatile(call);
-                yield call.name().equals("unsaved") ? unsaved(call) : calls.call(call);
+                yield switch (call.name()) {
+                    case "unsaved" -> unsaved(call);
+                    case "object_put" -> loops.objectPut(call, calls.call(call));
+                    default -> calls.call(call);
+                };
             }
             case Expression.Quantified quantified -> loops.quantified(quantified);
             case Expression.ArrayComprehension array -> loops.array(array);

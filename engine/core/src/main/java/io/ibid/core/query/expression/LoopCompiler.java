@@ -87,6 +87,21 @@ final class LoopCompiler {
         };
     }
 
+    /** Makes {@code object_put} report the key that it removes, because its value is MISSING. */
+    Evaluator objectPut(Expression.Call call, Evaluator put) {
+        Evaluator key = compiler.compile(call.arguments().get(1));
+        return scope -> {
+            Value result = put.evaluate(scope);
+            if (scope.omissions != null
+                    && result instanceof Value.Struct object
+                    && key.evaluate(scope) instanceof Value.Text(String name)
+                    && Truth.isMissing(object.get(name))) {
+                scope.omissions.addKey(name);
+            }
+            return result;
+        };
+    }
+
     private Evaluator key(Expression key) {
         Evaluator name = compiler.compile(key);
         if (!compiler.requiresKeys() || name instanceof Evaluator.Constant(Value.Text text)) {

@@ -232,7 +232,8 @@ public final class SyncStatus {
     }
 
     /**
-     * Returns whether the store has received all that a query selects, from a server if it knows one. The answer comes
+     * Returns whether the store has received all that a query selects, from a server if it knows one, and has evicted
+     * none of it since. The answer comes
      * from the stored resume tokens, so it also holds offline and after a restart.
      */
     public boolean hasBackfilled(SubscriptionQuery query) {
@@ -243,15 +244,17 @@ public final class SyncStatus {
         try (Published now = host.published()) {
             return now.tokens().entrySet().stream()
                     .anyMatch(token -> (servers.isEmpty() || servers.contains(token.getKey()))
-                            && covers(token.getValue().bytes(), query));
+                            && covers(token.getValue().bytes(), query, now));
         }
     }
 
-    private static boolean covers(byte[] stored, SubscriptionQuery query) {
+    private static boolean covers(byte[] stored, SubscriptionQuery query, Published now) {
         try {
             ResumeToken token = ResumeToken.decode(stored);
             return token.complete().contains(QueryKey.of(query))
-                    && token.tags().getOrDefault(query.collection(), 0L) != ResumeToken.TAG_OUT_OF_SCOPE;
+                    && token.tags().getOrDefault(query.collection(), 0L) != ResumeToken.TAG_OUT_OF_SCOPE
+                    && now.evictedAfter(token.asOf(), Integer.MAX_VALUE).stream()
+                            .noneMatch(evicted -> evicted.collection().equals(query.collection()));
         } catch (MalformedException unreadable) {
             return false; // the next session with this sender starts from the beginning
         }
