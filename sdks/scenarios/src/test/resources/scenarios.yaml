@@ -636,9 +636,10 @@
     - {awaitSynced: $refused.commit, async: true, as: arrival}
     - execute: SELECT document_id, reason, user_id FROM system:undelivered
       until: {rows: [{document_id: free lunch, reason: permissionDenied, user_id: ann}]}
-    - noAnswer: arrival
-    - execute: DELETE FROM system:undelivered WHERE true
-    - await: arrival
+    - {await: arrival, error: store/backend}
+    - {execute: DELETE FROM system:undelivered WHERE true, as: givenUp}
+    - awaitSynced: $givenUp.commit
+    - {awaitSynced: $refused.commit, error: store/backend}
     - {onServer: SELECT * FROM menu, ok: {rows: []}}
 
 # --- Attachments ----------------------------------------------------------------------------------------------------

@@ -1,5 +1,6 @@
 package io.ibid;
 
+import io.ibid.core.sync.status.CommitOutcomes.Outcome;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.runtime.watch.Watched;
@@ -39,9 +40,11 @@ final class Arrivals {
     private void watch(long commitId, @Nullable String peerKey, CompletableFuture<Void> arrived) {
         Watched.Registration watch = database.engine()
                 .deliveries()
-                .watchView(status -> status.hasArrived(commitId, peerKey), hasArrived -> {
-                    if (hasArrived && waiting.remove(arrived)) {
+                .watchView(now -> now.of(commitId, peerKey), outcome -> {
+                    if (outcome instanceof Outcome.Arrived && waiting.remove(arrived)) {
                         stages.callback(() -> arrived.complete(null));
+                    } else if (outcome instanceof Outcome.Failed failed && waiting.remove(arrived)) {
+                        stages.callback(() -> arrived.completeExceptionally(DittoException.of(failed.exception())));
                     }
                 });
         arrived.whenComplete((none, failure) -> {

@@ -9,6 +9,7 @@ import static io.ibid.simulation.BlobDeliveryTest.undelivered;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.sync.status.CommitOutcomes;
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.Blobs;
@@ -102,6 +103,9 @@ class BlobDamageTest {
                 .hasSize(6);
         assertThat(isDelivered(later)).isTrue();
         assertThat(isDelivered(commit)).isFalse();
+        CommitOutcomes outcomes = Lab.process(till).database().sync().status().outcomes();
+        assertThat(outcomes.of(commit, null).toString()).contains("Failed", "attachmentDamaged");
+        assertThat(outcomes.of(later, null)).isEqualTo(new CommitOutcomes.Outcome.Arrived());
 
         fixture.photos.add(till, bytes(LENGTH));
         fixture.runUntil(() -> isDelivered(commit), 60_000);

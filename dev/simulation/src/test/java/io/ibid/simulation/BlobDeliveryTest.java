@@ -443,8 +443,7 @@ class BlobDeliveryTest {
 
         fixture.lab.write(
                 till,
-                t -> assertThat(t.giveUpRefused(PHOTOS, DocumentId.of(Value.of("p"))))
-                        .isTrue());
+                t -> Lab.giveUp(t, PHOTOS, "p"));
 
         assertThat(undelivered(till)).hasSize(1);
         fixture.awaitDelivery(till, photo);
@@ -509,7 +508,7 @@ class BlobDeliveryTest {
         fixture.connect(till, fixture.server);
         fixture.runUntil(() -> !Shops.notSynced(till).isEmpty(), 5_000);
 
-        fixture.lab.write(till, t -> Lab.giveUpRefused(t, PHOTOS, "p"));
+        fixture.lab.write(till, t -> Lab.giveUp(t, PHOTOS, "p"));
 
         fixture.awaitDelivery(till, photo);
         assertSound(till);
@@ -539,7 +538,7 @@ class BlobDeliveryTest {
         fixture.connect(till, fixture.server);
         fixture.runUntil(() -> !Shops.notSynced(till).isEmpty(), 5_000);
 
-        fixture.lab.write(till, t -> Lab.giveUpRefused(t, PHOTOS, "p"));
+        fixture.lab.write(till, t -> Lab.giveUp(t, PHOTOS, "p"));
 
         assertThat(undelivered(till)).isEmpty();
     }

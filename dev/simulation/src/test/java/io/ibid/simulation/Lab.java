@@ -233,9 +233,9 @@ final class Lab {
         assertThat(transaction.delete(collection, DocumentId.of(Value.of(id)))).isTrue();
     }
 
-    /** Discards a rejected document, as an EVICT that names its id does. */
-    static void giveUpRefused(Transaction transaction, String collection, String id) {
-        transaction.giveUpRefused(collection, DocumentId.of(Value.of(id)));
+    /** Discards the present user's work, as the deletion of its row in system:undelivered does. */
+    static void giveUp(Transaction transaction, String collection, String id) {
+        assertThat(transaction.giveUp(collection, DocumentId.of(Value.of(id)), null)).isTrue();
     }
 
     static void evict(Transaction transaction, String collection, String id) {

@@ -524,7 +524,7 @@ class ReadOnlyRelayTest {
         assertThat(Shops.notSynced(gateway)).isNotEmpty().containsOnly("tea permissionDenied");
         assertIdle();
 
-        lab.write(gateway, t -> Lab.giveUpRefused(t, MENU, "tea"));
+        lab.write(gateway, t -> Lab.giveUp(t, MENU, "tea"));
         lab.run(2_000);
         assertThat(Shops.notSynced(gateway)).isEmpty();
         SimulatedPeer later = till(gateway);

@@ -2,6 +2,7 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.check.Check;
@@ -151,7 +152,7 @@ class RefusedEvictionTest extends DegradationFixture {
         assertThat(degradations(device)).containsExactly("outgoing a documentTooBig");
         assertThat(synced()).isEqualTo(1);
 
-        lab.write(device, t -> Lab.giveUpRefused(t, "cars", "a"));
+        lab.write(device, t -> Lab.giveUp(t, "cars", "a"));
         lab.run(5_000);
 
         assertThat(degradations(device)).isEmpty();
@@ -172,7 +173,7 @@ class RefusedEvictionTest extends DegradationFixture {
         assertThat(degradations(server)).containsExactly("outgoing a timestampTooFarAhead");
 
         lab.write(server, t -> {
-            Lab.giveUpRefused(t, "cars", "a");
+            assertThat(t.evict("cars", DocumentId.of(Value.of("a")))).isFalse();
             Lab.insert(t, "cars", "b");
         });
 

@@ -143,7 +143,7 @@ class SetAsideTest extends DegradationFixture {
     @Test
     void giving_up_the_refused_document_clears_it() {
         refuseSecret();
-        lab.write(device, t -> Lab.giveUpRefused(t, "cars", "secret"));
+        lab.write(device, t -> Lab.giveUp(t, "cars", "secret"));
         lab.run(2_000);
         assertNothingIsSetAside();
     }
@@ -260,7 +260,7 @@ class SetAsideTest extends DegradationFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void an_eviction_by_id_gives_up_a_document_only_while_it_is_too_large(boolean isShrunk) {
+    void a_document_that_was_too_large_is_given_up_or_arrives_once_it_has_shrunk(boolean isShrunk) {
         connect();
         insertWide(9_000);
         lab.run(2_000);
@@ -270,8 +270,10 @@ class SetAsideTest extends DegradationFixture {
             insert(device, "wide");
         }
         lab.write(device, t -> {
-            if (!t.giveUpRefused("cars", DocumentId.of(Value.of("wide")))) {
+            if (isShrunk) {
                 Lab.evict(t, "cars", "wide");
+            } else {
+                Lab.giveUp(t, "cars", "wide");
             }
         });
         restartDevice(true);

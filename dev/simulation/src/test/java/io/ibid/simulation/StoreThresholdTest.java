@@ -4,6 +4,7 @@ import static io.ibid.simulation.TransactionModel.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.sync.status.CommitOutcomes;
 import io.ibid.core.crdt.Hint;
 import io.ibid.core.database.Database;
 import io.ibid.core.mesh.PeerDescription;
@@ -179,17 +180,24 @@ class StoreThresholdTest {
     }
 
     @Test
-    void the_list_of_undelivered_work_is_bounded() {
-        try (Tuning.Scope scope = install(StoreThreshold.UNDELIVERED_ROWS, 2)) {
+    void the_oldest_ranges_of_lost_commits_are_joined() {
+        try (Tuning.Scope scope = install(StoreThreshold.LOST_COMMIT_RANGES, 2)) {
             Lab lab = new Lab();
             SimulatedPeer device = lab.peer(false);
             lab.start(device, List.of(), "SELECT * FROM cars");
-            for (int documents = 1; documents <= 3; documents++) {
-                String id = "car" + documents;
+            List<Long> commits = new ArrayList<>();
+            for (String id : List.of("a", "b", "c", "d")) {
                 lab.write(device, t -> Lab.insert(t, "cars", id));
-                assertThat(Lab.process(device).database().sync().status().undeliveredWork())
-                        .hasSize(Math.min(documents, 2));
+                commits.add(Lab.head(device));
+                lab.write(device, t -> Lab.giveUp(t, "cars", id));
             }
+            CommitOutcomes outcomes = Lab.process(device).database().sync().status().outcomes();
+            assertThat(commits.stream().map(commit -> outcomes.of(commit, null).toString()))
+                    .satisfiesExactly(
+                            first -> assertThat(first).contains("many commits"),
+                            second -> assertThat(second).contains("many commits"),
+                            third -> assertThat(third).contains("\"c\" in cars"),
+                            fourth -> assertThat(fourth).contains("\"d\" in cars"));
         }
     }
 

@@ -5,6 +5,7 @@ import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static io.ibid.simulation.Shops.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.sync.status.CommitOutcomes.Outcome;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
@@ -224,6 +225,85 @@ class UndeliveredWorkTest {
         assertThat(Shops.text(server, "a/3")).isEqualTo("by ben");
     }
 
+    private Outcome outcome(long commit) {
+        return database().sync().status().outcomes().of(commit, null);
+    }
+
+    private void assertFails(long commit, String cause) {
+        assertThat(outcome(commit))
+                .isInstanceOfSatisfying(Outcome.Failed.class, failed -> assertThat(failed.message()).contains(cause));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"refused", "evicted", "hidden", "clock"})
+    void a_refusal_fails_the_waits_from_its_commit_on(String how) {
+        annIsOffline(how.equals("hidden") || how.equals("clock") ? Permissions.ALL : Shops.of("a"));
+        long before = put("a/before", "good");
+        till.jumpClock(how.equals("clock") ? 1_000L * 24 * 3_600_000 : 0);
+        long refused = put("b/1", "refused");
+        if (how.equals("evicted")) {
+            lab.write(till, t -> Lab.evict(t, PHOTOS, "b/1"));
+        } else if (how.equals("hidden")) {
+            logInOffline("ann", Shops.of("a"));
+        }
+        long later = how.equals("clock") ? refused : put("a/later", "good");
+        assertThat(outcome(refused)).isEqualTo(new Outcome.Waiting());
+
+        sync();
+
+        if (!how.equals("hidden")) { // a hidden copy does not know the first commit of its changes
+            assertThat(outcome(before)).isEqualTo(new Outcome.Arrived());
+        }
+        assertFails(refused, "\"b/1\" in photos is refused");
+        assertFails(later, "\"b/1\" in photos is refused");
+    }
+
+    @Test
+    void a_wait_outlasts_a_refusal_that_a_new_login_may_end() {
+        annIsOffline(READ_ONLY);
+        long refused = put("a/1", "changed");
+        sync();
+        logInOffline("ann", Permissions.ALL);
+        assertThat(outcome(refused)).isEqualTo(new Outcome.Waiting());
+        sync();
+        assertThat(outcome(refused)).isEqualTo(new Outcome.Arrived());
+    }
+
+    @Test
+    void the_refusal_of_an_earlier_user_fails_no_wait_of_the_next() {
+        annIsOffline(READ_ONLY);
+        put("a/1", "of ann");
+        sync();
+        logInOffline("ben", Shops.of("b"));
+        long ofBen = put("b/1", "of ben");
+        assertThat(outcome(ofBen)).isEqualTo(new Outcome.Waiting());
+        sync();
+        assertThat(outcome(ofBen)).isEqualTo(new Outcome.Arrived());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void giving_up_fails_only_the_waits_for_that_work(boolean evicts) {
+        annIsOffline(Permissions.ALL);
+        long overwritten = put("a/1", "first");
+        long between = put("a/2", "kept");
+        long last = put("a/1", "second");
+        if (evicts) {
+            lab.write(till, t -> Lab.evict(t, PHOTOS, "a/1"));
+        }
+        lab.write(till, t -> Lab.giveUp(t, PHOTOS, "a/1"));
+        long givenUp = Lab.head(till);
+        sync();
+
+        assertFails(overwritten, "given up its undelivered work on document \"a/1\"");
+        assertFails(last, "given up");
+        assertThat(List.of(outcome(between), outcome(givenUp))).containsOnly(new Outcome.Arrived());
+        till.die(true);
+        lab.start(till, List.of(server), ALL_PHOTOS);
+        lab.run(3_000);
+        assertFails(last, "given up");
+    }
+
     private void assertAllSynced() {
         assertThat(undelivered()).isEmpty();
         assertThat(Shops.notSynced(till)).isEmpty();
@@ -432,8 +512,6 @@ class UndeliveredWorkTest {
         } else {
             put("a/1", "changed");
         }
-        lab.begin(till, t -> t.giveUpRefused(PHOTOS, id("a/1"))); // it is not refused yet
-        lab.run(100);
         assertThat(undelivered()).hasSize(1);
         sync();
         if (change.equals("evicted update")) {
@@ -441,7 +519,7 @@ class UndeliveredWorkTest {
             lab.run(3_000);
         }
 
-        lab.write(till, t -> assertThat(t.giveUpRefused(PHOTOS, id("a/1"))).isTrue());
+        lab.write(till, t -> Lab.giveUp(t, PHOTOS, "a/1"));
         lab.run(3_000);
 
         assertThat(text(till, "a/1")).isEqualTo("original");
@@ -452,7 +530,7 @@ class UndeliveredWorkTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"clock", "permitted since"})
-    void an_eviction_by_id_retains_a_refused_change_that_can_still_arrive(String refusal) {
+    void an_eviction_retains_a_refused_change_that_can_still_arrive(String refusal) {
         long aheadMs = refusal.equals("clock") ? 1_000L * 24 * 3_600_000 : 0;
         annIsOffline(aheadMs > 0 ? Permissions.ALL : READ_ONLY);
         till.jumpClock(aheadMs);
@@ -461,10 +539,7 @@ class UndeliveredWorkTest {
         assertThat(Shops.notSynced(till)).hasSize(1);
         logInOffline("ann", Permissions.ALL);
 
-        lab.write(till, t -> {
-            assertThat(t.giveUpRefused(PHOTOS, id("a/1"))).isFalse();
-            Lab.evict(t, PHOTOS, "a/1");
-        });
+        lab.write(till, t -> Lab.evict(t, PHOTOS, "a/1"));
         till.jumpClock(-aheadMs);
         sync();
         lab.run(120_000);
@@ -942,10 +1017,7 @@ class UndeliveredWorkTest {
         database().sync().stop();
         lab.write(till, t -> Lab.set(t, PHOTOS, "a/1", "table", 7));
 
-        lab.write(till, t -> {
-            assertThat(t.giveUpRefused(PHOTOS, id("a/1"))).isFalse();
-            assertThat(t.giveUp(PHOTOS, id("a/1"), "ann")).isTrue();
-        });
+        lab.write(till, t -> assertThat(t.giveUp(PHOTOS, id("a/1"), "ann")).isTrue());
         assertThat(undelivered()).containsExactly("a/1 change visible waiting boss");
         sync();
         logIn("ann", Permissions.ALL);

@@ -336,7 +336,7 @@ class UnsyncedEvictionTest extends SessionFixture {
         lab.write(
                 device,
                 t -> List.of("forbidden before", "forbidden afterwards")
-                        .forEach(id -> Lab.giveUpRefused(t, "orders", id)));
+                        .forEach(id -> Lab.giveUp(t, "orders", id)));
         lab.run(5_000);
 
         assertThat(retained(device)).isZero();

@@ -1,5 +1,6 @@
 package io.ibid.runtime;
 
+import io.ibid.core.sync.status.CommitOutcomes;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.CoalescingTimer;
@@ -68,7 +69,7 @@ public final class Engine {
     private final Dialling dialling;
     private final Mesh mesh;
     private final Device device;
-    private final Watched<SyncStatus> deliveries;
+    private final Watched<CommitOutcomes> deliveries;
     private final AttachmentDriver attachments;
     private final LogUploads logUploads;
     private final SystemInfo systemInfo;
@@ -107,7 +108,7 @@ public final class Engine {
                 env.timers(),
                 loop);
         logins.whenChanged(device.watchedGraph()::mayHaveChanged);
-        this.deliveries = new Watched<>(loop, database.sync()::status);
+        this.deliveries = new Watched<>(loop, database.sync().status()::outcomes);
         database.whenDeliveryChanged(deliveries::mayHaveChanged);
         this.attachments = new AttachmentDriver(database, loop, env);
         this.logUploads = new LogUploads(runner, env, attachments, host::logArchive);
@@ -198,8 +199,8 @@ public final class Engine {
         return device;
     }
 
-    /** Returns the status for watches of {@link SyncStatus#hasArrived}. It stays one object, so use {@link Watched#watchView}. */
-    public Watched<SyncStatus> deliveries() {
+    /** Returns the outcomes of the waits for commits. Each wait follows its own with {@link Watched#watchView}. */
+    public Watched<CommitOutcomes> deliveries() {
         return deliveries;
     }
 

@@ -1,5 +1,8 @@
 package io.ibid.runtime.calls;
 
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import io.ibid.core.sync.status.CommitOutcomes.Outcome;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.sync.status.SyncStatus;
@@ -39,7 +42,17 @@ final class SubscriptionCalls {
     private void watchArrival(Call watch) {
         long commit = watch.integer("commit");
         String peerKey = watch.optionalText("peerKey");
-        watch.follow(engine.deliveries(), now -> Value.of(now.hasArrived(commit, peerKey)));
+        AtomicReference<Watched.Registration> registration = new AtomicReference<>();
+        Runnable stop = () -> Objects.requireNonNull(registration.get()).cancel();
+        registration.set(engine.deliveries().watchView(now -> now.of(commit, peerKey), outcome -> {
+            if (outcome instanceof Outcome.Failed failed) {
+                watch.fail(failed.exception());
+                engine.loop().execute(stop); // the first outcome precedes the registration
+            } else {
+                watch.emit(Value.of(outcome instanceof Outcome.Arrived));
+            }
+        }));
+        watch.onCancel(stop);
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.ibid.core.database;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 import io.ibid.core.attachment.Attachments;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.UndeliveredSource;
@@ -38,17 +40,11 @@ final class BlobWork implements UndeliveredSource {
         UndeliveredBlobTable entries = new UndeliveredBlobTable(now.image());
         List<Undelivered> work = new ArrayList<>();
         for (String collection : entries.collections()) {
-            if (sync.deliveries().isExpected(collection)
-                    && entries.oldest(collection, 0, entry -> isFull(work, describe(now, entry))) != null) {
-                break;
+            if (sync.deliveries().isExpected(collection)) {
+                entries.oldest(collection, 0, entry -> !work.add(describe(now, entry)));
             }
         }
         return work;
-    }
-
-    private static boolean isFull(List<Undelivered> work, Undelivered next) {
-        work.add(next);
-        return ChannelThreshold.ATTACHMENT_LISTED_ROWS.isReachedBy(work.size());
     }
 
     private Undelivered describe(Published now, Entry entry) {
@@ -101,17 +97,34 @@ final class BlobWork implements UndeliveredSource {
         UndeliveredBlobTable entries = new UndeliveredBlobTable(now.image());
         long synced = Long.MAX_VALUE;
         for (String collection : isServer ? awaitedCollections(entries) : List.<String>of()) {
-            long since = LoginTable.presentSince(now.image());
-            LoginTable.User user = LoginTable.present(now.image());
-            Entry oldest = entries.oldest(
-                    collection,
-                    1,
-                    entry -> !isDamaged(entry)
-                            && (entry.commit() > since
-                                    || (user != null && user.id().equals(entry.author()))));
+            Entry oldest = entries.oldest(collection, 1, holdsBackLaterCommits(now));
             synced = oldest == null ? synced : Math.min(synced, oldest.commit() - 1);
         }
         return synced;
+    }
+
+    private Predicate<Entry> holdsBackLaterCommits(Published now) {
+        long since = LoginTable.presentSince(now.image());
+        LoginTable.User user = LoginTable.present(now.image());
+        return entry -> !isDamaged(entry) && (entry.commit() > since || (user != null && user.id().equals(entry.author())));
+    }
+
+    @Override
+    public @Nullable Undelivered obstacle(Published now, long commit) {
+        if (attachments.damaged().isEmpty() && attachments.tooLargeForServer().isEmpty()) {
+            return null;
+        }
+        UndeliveredBlobTable entries = new UndeliveredBlobTable(now.image());
+        Predicate<Entry> holdsBackLater = holdsBackLaterCommits(now);
+        Predicate<Entry> isObstacle = entry -> (isDamaged(entry) || attachments.tooLargeForServer().contains(entry.id()))
+                && (entry.commit() == commit || holdsBackLater.test(entry));
+        for (String collection : awaitedCollections(entries)) {
+            Entry first = entries.oldest(collection, 1, entry -> entry.commit() > commit || isObstacle.test(entry));
+            if (first != null && first.commit() <= commit) {
+                return describe(now, first);
+            }
+        }
+        return null;
     }
 
     @Override

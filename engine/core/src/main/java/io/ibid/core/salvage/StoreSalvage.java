@@ -1,5 +1,9 @@
 package io.ibid.core.salvage;
 
+import io.ibid.core.store.record.RetainedKeys;
+import io.ibid.core.store.image.LossTable;
+import io.ibid.core.store.image.LostCommits.LostRange;
+import io.ibid.core.store.image.LostCommits;
 import io.ibid.core.attachment.store.BlobSalvage;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Clock;
@@ -139,6 +143,18 @@ public final class StoreSalvage {
         documents = rebuild.documents(delivery);
         new BlobSalvage(tables, surroundings.blobs, mode == Mode.THOROUGH).run();
         rebuild.dropWhatCheckRefuses();
+        tables.endStep();
+        if (mayHaveLostWork(tables)) {
+            LostRange lost = new LostRange(LostCommits.Reason.DAMAGED, delivery.deliveredUpTo(), head, null);
+            LostCommits.addition(tables.snapshot(), List.of(lost)).writeTo(tables.batch(), head);
+        }
+    }
+
+    /** The change index names each lost document, unless it is damaged too. Nothing names a lost retained copy. */
+    private static boolean mayHaveLostWork(DamagedTables tables) {
+        return (tables.mayHaveLost(Keys.DOCUMENTS) && tables.mayHaveLost(Keys.CHANGES))
+                || tables.mayHaveLost(RetainedKeys.TABLE)
+                || LossTable.rows(tables.snapshot()).stream().anyMatch(LossTable::namesDamagedWork);
     }
 
     /**
@@ -166,6 +182,15 @@ public final class StoreSalvage {
                 areIncomplete = !acknowledgements.isEmpty() || tables.mayHaveLost(Keys.TOKENS);
                 tables.forEach(new byte[] {Keys.TOKENS}, (key, value) -> areIncomplete = true);
             }
+        }
+
+        /** Returns a commit up to which a server has everything. */
+        long deliveredUpTo() {
+            return acknowledgements.stream()
+                    .filter(DecodedAcknowledgement::isServer)
+                    .mapToLong(acknowledgement -> Math.min(acknowledgement.commit, acknowledgement.refused.leastMark()))
+                    .max()
+                    .orElse(0);
         }
 
         /** A device's subscriptions are not stored, so its acknowledgement proves nothing about a single document. */

@@ -1,11 +1,12 @@
 package io.ibid.core.store;
 
+import org.jspecify.annotations.Nullable;
 import io.ibid.core.store.read.Published;
 import java.util.List;
 
 /** Lists one kind of undelivered work, such as documents or blobs. Any thread may call it. */
 public interface UndeliveredSource {
-    /** Returns the undelivered work in a snapshot. The source bounds the list. */
+    /** Returns all undelivered work in a snapshot. */
     List<Undelivered> list(Published now);
 
     /**
@@ -20,5 +21,13 @@ public interface UndeliveredSource {
      */
     default boolean holdsBack(Published now, long commit) {
         return false;
+    }
+
+    /**
+     * Returns work that keeps this commit from reaching a server until a person acts, or null. The documents that a
+     * server has refused are in its set-aside list instead.
+     */
+    default @Nullable Undelivered obstacle(Published now, long commit) {
+        return null;
     }
 }

@@ -19,7 +19,7 @@ public enum ChannelThreshold implements Threshold {
     ATTACHMENT_GARBAGE_CANDIDATES(Range.limit(100_000)),
     /** The time for which the fetched part of an attachment is kept while no fetch continues it. */
     ATTACHMENT_PART_GRACE_MS(Range.limit(24 * 3_600_000L)),
-    /** Undelivered or missing attachments that a system collection lists. */
+    /** Missing, damaged or oversized attachments that a peer lists. */
     ATTACHMENT_LISTED_ROWS(Range.limit(100_000)),
     /** Documents that are named in the row of a missing attachment. */
     ATTACHMENT_LISTED_DOCUMENTS(Range.limit(100)),

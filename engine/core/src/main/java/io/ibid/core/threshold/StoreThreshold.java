@@ -135,11 +135,8 @@ public enum StoreThreshold implements Threshold {
     FORMER_RIGHTS_BYTES(Range.limit(16 << 10)),
     /** The same limit for the values that the sets of its logins no longer have. */
     FORMER_SET_BYTES(Range.limit(16 << 20)),
-    /**
-     * The most documents that {@code system:undelivered} lists as waiting, and the most that it lists for another
-     * reason.
-     */
-    UNDELIVERED_ROWS(Range.limit(20_000)),
+    /** How many documents with discarded work a store remembers singly, for the waits for their commits. */
+    LOST_COMMIT_RANGES(Range.limit(100)),
     /** How many evicted documents a store remembers having delivered to a server. */
     DELIVERED_EVICTION_DOCUMENTS(Range.limit(20_000)),
     /** The least time for which the store remembers such a document, unless it has too many. */

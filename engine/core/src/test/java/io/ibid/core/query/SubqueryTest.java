@@ -151,25 +151,6 @@ class SubqueryTest {
         assertThat(scansOf("photos")).isBetween(2, PHOTOS / 10);
     }
 
-    @Test
-    void only_written_ids_give_up_refused_changes() {
-        List<Value> givenUp = new ArrayList<>();
-        Target target = new WriteCheckedTarget(dql.store, (collection, id) -> true, "login", true) {
-            @Override
-            public boolean giveUpRefused(String collection, DocumentId id) {
-                givenUp.add(id.value());
-                return false;
-            }
-        };
-        for (String ids : List.of("(1)", "(SELECT 2)")) {
-            Statement evict = Statement.prepare("EVICT FROM jobs WHERE _id IN " + ids, StatementOptions.FLEXIBLE);
-            assertThat(evict.execute(target, Value.Struct.EMPTY, Limits.of(0, 1 << 20))
-                            .mutatedIds())
-                    .hasSize(1);
-        }
-        assertThat(givenUp).containsOnly(Value.of(1));
-    }
-
     private static String tower(int subqueries) {
         return "SELECT " + "(SELECT ".repeat(subqueries) + "j.n"
                 + " FROM jobs WHERE n = 1 ORDER BY team)".repeat(subqueries) + " AS n FROM jobs j USE IDS 7";

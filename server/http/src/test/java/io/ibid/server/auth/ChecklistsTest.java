@@ -5,6 +5,8 @@ import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import io.ibid.Ditto;
 import io.ibid.DittoAttachment;
 import io.ibid.DittoQueryResult;
@@ -150,6 +152,26 @@ final class ChecklistsTest {
                 .isEqualTo("[{text:leak}]");
         assertThat(plain(rows(server, TEXTS))).isEqualTo("[{t:[valve,hose]}]");
         awaitAtServer(photo, "leak");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void refused_work_is_what_the_server_lacks(int timesHidden) {
+        ann.deliver("UPDATE checks SET items = array_append(array_update(items, 'a', {'text': 'leak'}), {'_id': 'c', 'text': 'pump'}) WHERE _id = 1");
+        ann.app.sync.stop();
+        ann.run("UPDATE checks SET items = array_move(array_delete(items, 'b'), 'c', 'a') WHERE _id = 1");
+        for (int i = 0; i < timesHidden; i++) {
+            ann.logIn("ann", "_id == 2", "_id == 2");
+            ann.await("SELECT _id FROM checks", "[{_id:2}]");
+            ann.logIn("ann", "true", "true");
+            ann.await(TEXTS, "[{t:[pump,leak]}]");
+        }
+        ann.logIn("ann", "true", "_id == 2");
+        ann.app.sync.start();
+
+        ann.await(UNDELIVERED + " WHERE reason = 'permissionDenied'", "[{kind:change}]");
+        assertThat(ann.run("SELECT object_keys(fields.items) AS ids, object_keys(fields.items.c) AS parts, removed FROM system:undelivered"))
+                .isEqualTo("[{ids:[c],parts:[moved],removed:[[items,b,at],[items,b,value,text]]}]");
     }
 
     @Test

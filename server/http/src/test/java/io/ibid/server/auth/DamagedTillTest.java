@@ -2,6 +2,7 @@ package io.ibid.server.auth;
 
 import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.Ditto;
 import io.ibid.core.threshold.DiskThreshold;
@@ -106,7 +107,7 @@ final class DamagedTillTest {
         rows(till, "UPDATE orders SET state = 'DELIVERED' WHERE _id = 11");
         sync();
         till.sync.stop();
-        rows(till, "UPDATE orders SET state = 'paid' WHERE _id = 13");
+        long paid = till.store.execute("UPDATE orders SET state = 'paid' WHERE _id = 13").getCommitId();
         order(30, 50);
         till.close();
         spoil("DELIVERED");
@@ -130,6 +131,8 @@ final class DamagedTillTest {
         sync();
         assertThat(rows(till, "SELECT _id FROM orders WHERE state != 'open' OR _id = 10"))
                 .containsExactly("{\"_id\":11}");
+        assertThatThrownBy(till.sync.whenSyncedToServer(paid).toCompletableFuture()::join)
+                .hasMessageContaining("damage may have destroyed undelivered work, such as document");
     }
 
     @Test

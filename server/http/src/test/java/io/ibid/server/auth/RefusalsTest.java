@@ -4,6 +4,7 @@ import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.IntStream;
 import io.ibid.Ditto;
 import io.ibid.DittoAttachment;
 import io.ibid.DittoAttachmentFetchResult;
@@ -89,6 +90,39 @@ final class RefusalsTest {
         Wait.until(() ->
                 rows(app, "SELECT * FROM system:logs").toString().contains("refuse the change of document 2 in jobs"));
         Wait.until(() -> run(FIELDS).equals("[{fields:{price:1}}]"));
+    }
+
+    @Test
+    void a_long_list_of_undelivered_work_hides_no_row() {
+        app.sync.stop();
+        logIn("ann", "true", "true");
+        List<Map<String, Integer>> events = IntStream.range(0, 20_001).mapToObj(id -> Map.of("_id", id)).toList();
+        app.store.execute("INSERT INTO inbox DOCUMENTS (:events)", Map.of("events", events)).close();
+        run("UPDATE jobs SET price = 1 WHERE _id = 1");
+
+        assertThat(run("SELECT COUNT(*) AS n FROM system:undelivered")).isEqualTo("[{n:20002}]");
+        assertThat(run("SELECT _id FROM jobs j WHERE NOT EXISTS (SELECT 1 FROM system:undelivered u"
+                        + " WHERE u.collection = 'jobs' AND u.document_id = j._id)"))
+                .isEqualTo("[{_id:2}]");
+        run("DELETE FROM system:undelivered WHERE true");
+        assertThat(run(FIELDS)).isEqualTo("[]");
+    }
+
+    @Test
+    void a_refused_document_has_all_values_if_a_scope_has_withheld_it() {
+        app.sync.stop();
+        logIn("ann", "true", "true");
+        run("ALTER SYSTEM SET user_collection_sync_scopes = {'jobs': 'SmallPeersOnly'}");
+        app.sync.start();
+        run("UPDATE jobs SET note = 'first' WHERE _id = 2");
+        write("UPDATE jobs SET done = true WHERE _id = 2").join();
+        app.sync.stop();
+        logIn("ann", "true", "_id == 1");
+        run("ALTER SYSTEM SET user_collection_sync_scopes = {}");
+        app.sync.start();
+
+        Wait.until(() -> run(REFUSED), "[{kind:change}]"::equals);
+        assertThat(run(FIELDS)).isEqualTo("[{fields:{done:true,note:first}}]");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ibid.server.auth;
 
 import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.Ditto;
 import io.ibid.DittoQueryResult;
@@ -190,7 +191,7 @@ final class SharedTillTest {
     }
 
     @Test
-    void an_eviction_by_id_gives_up_refused_changes_and_one_by_a_condition_keeps_them() {
+    void an_eviction_gives_up_no_refused_change() {
         AtomicInteger observed = new AtomicInteger();
         till.store.registerObserver(
                 "SELECT * FROM menu", result -> observed.set(result.getItems().size()));
@@ -202,12 +203,12 @@ final class SharedTillTest {
 
         rows(till, "EVICT FROM menu WHERE price = 1");
         rows(till, "EVICT FROM menu WHERE _id = 'pie'");
-        Wait.until(() -> rows(till, "SELECT price FROM menu").equals(List.of("{\"price\":4}", "{\"price\":2}")));
-        assertThat(undelivered()).containsExactly("change,hidden,permissionDenied,ann");
-        assertThat(later).isNotDone();
-
         rows(till, "EVICT FROM menu WHERE _id IN ('soup', 'tea')");
-        later.join();
+        assertThat(undelivered())
+                .containsExactlyInAnyOrder("deletion,visible,permissionDenied,ann", "change,hidden,permissionDenied,ann");
+        assertThatThrownBy(later::join).hasMessageContaining("\"pie\" in menu is refused");
+
+        write("DELETE FROM system:undelivered WHERE collection = 'menu'").join();
         Wait.until(() -> observed.get() == 2);
 
         assertThat(undelivered()).isEmpty();

@@ -76,12 +76,9 @@ public final class Access {
     }
 
     /** @param use the fields that are read besides those of the conditions */
-    boolean readsSystemField(String collection, String field, FieldUse use) {
-        return term.system()
-                && term.collection().equals(collection)
-                && (use.reads(field)
-                        || conditions.stream()
-                                .anyMatch(condition -> condition.use().reads(field)));
+    boolean readsOwnValues(FieldUse use) {
+        return term.isUndelivered()
+                && (use.readsOwnValues() || conditions.stream().anyMatch(condition -> condition.use().readsOwnValues()));
     }
 
     /** Returns the ids that the statement names, or null if it names none. */
@@ -219,12 +216,13 @@ public final class Access {
         return new Access(term, index, new Plan.IdScan(term, index, ids), true, conditions, directives);
     }
 
-    /** Returns the plan that uses no index. */
+    /** Returns the plan that uses no index. Undelivered values are costly, so the conditions on them come last. */
     Plan plain() {
-        List<Integer> all = new ArrayList<>(conditions.size());
+        List<Integer> first = new ArrayList<>(conditions.size());
+        List<Integer> last = new ArrayList<>();
         for (int i = 0; i < conditions.size(); i++) {
-            all.add(i);
+            (term.isUndelivered() && conditions.get(i).use().readsOwnValues() ? last : first).add(i);
         }
-        return filtered(base, all);
+        return filtered(filtered(base, first), last);
     }
 }

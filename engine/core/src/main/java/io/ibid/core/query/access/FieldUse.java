@@ -1,5 +1,7 @@
 package io.ibid.core.query.access;
 
+import io.ibid.core.query.data.SystemTarget;
+import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.expression.SearchArguments;
 import io.ibid.core.query.plan.Projector;
@@ -92,6 +94,11 @@ public record FieldUse(boolean whole, SortedSet<Path> paths) {
     /** Returns whether any part of a top-level field is read. */
     public boolean reads(String field) {
         return whole || paths.stream().anyMatch(path -> path.key(0).equals(field));
+    }
+
+    /** Returns whether a field is read that {@link Source#ownFields} adds. */
+    public boolean readsOwnValues() {
+        return reads(SystemTarget.OWN_FIELDS) || reads(SystemTarget.OWN_REMOVALS);
     }
 
     /** Returns whether the document's id is read. */

@@ -46,12 +46,11 @@ public record Selection(
         return terms;
     }
 
-    /** Returns whether a top-level field of a {@code system:} collection may be read. */
-    public boolean readsSystemField(String collection, String field) {
-        boolean reads = access.readsSystemField(collection, field, requirements.use());
+    /** Returns whether the written values of {@code system:undelivered} may be read. */
+    public boolean readsOwnValues() {
+        boolean reads = access.readsOwnValues(requirements.use());
         for (JoinStep join : joins) {
-            reads |= join.access()
-                    .readsSystemField(collection, field, join.requirements().use());
+            reads |= join.access().readsOwnValues(join.requirements().use());
         }
         return reads;
     }

@@ -1,5 +1,8 @@
 package io.ibid.core.query.cursor;
 
+import io.ibid.core.query.access.FieldUse;
+import java.util.RandomAccess;
+import java.util.Objects;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.NearestName;
 import io.ibid.core.query.access.IndexSpans;
@@ -41,7 +44,9 @@ public final class Cursors {
      */
     private final SortedMap<String, List<Value.Struct>> systemRows;
 
-    private UnaryOperator<Value.Struct> undeliveredExtension = UnaryOperator.identity();
+    /** Adds the written values to a row of {@code system:undelivered}; null unless the statement reads them. */
+    private @Nullable UnaryOperator<Value.Struct> ownFields;
+
     private boolean keepsIncomplete;
 
     /** @param profiler records the work of the operators */
@@ -65,9 +70,9 @@ public final class Cursors {
 
     /** Opens a selection's plan. Rows of {@code system:undelivered} get their written values if it reads those. */
     public Cursor open(Selection selection, Plan plan) {
-        if (selection.readsSystemField(SystemTarget.UNDELIVERED, SystemTarget.OWN_FIELDS)
+        if (selection.readsOwnValues()
                 && scope.limits.peer().isApplication()) {
-            undeliveredExtension = source.ownFields(scope.limits.peer().userId());
+            ownFields = source.ownFields(scope.limits.peer().userId());
         }
         return DateOrderCursor.over(open(plan), plan, selection.sortKeys(), scope);
     }
@@ -101,7 +106,7 @@ public final class Cursors {
     private Cursor opened(Plan plan) {
         return switch (plan) {
             case Plan.Scan scan -> scan(scan, null, null);
-            case Plan.SystemScan(Term term, int index) -> systemScan(term, index);
+            case Plan.SystemScan scan -> withOwnFields(systemScan(scan), scan);
             case Plan.IdScan scan -> idScan(scan, null, scan);
             case Plan.IndexScan scan -> indexScan(scan, mayMeetAgain(scan) ? new SeenIds(scope) : null, scan);
             case Plan.SearchScan scan -> searchScan(scan, null, scan);
@@ -125,6 +130,11 @@ public final class Cursors {
             // The filter is fused with the scan, unless the profiler must time them separately.
             case Plan.Filter(Plan.Scan scan, Compiled condition, double share)
             when !profiler.takesTime() -> scan(scan, condition, profiler.stats().counters(scan, false));
+            case Plan.Filter(Plan.SystemScan scan, Compiled condition, double share)
+            when !FieldUse.of(scan.index(), List.of(condition.expression())).readsOwnValues() -> {
+                Cursor rows = profiler.measure(systemScan(scan), scan, Profiler.Part.READING);
+                yield withOwnFields(new FilterCursor(rows, condition, scope), scan);
+            }
             case Plan.Filter(Plan input, Compiled condition, double share) ->
                 new FilterCursor(open(input), condition, scope);
             case Plan.Group group -> new GroupCursor(open(group.input()), scope, group);
@@ -211,21 +221,22 @@ public final class Cursors {
         return new SearchCursor(scan, source, scope, idFilter, firstKey, profiler.meter(scan, owner));
     }
 
-    private Cursor systemScan(Term term, int index) {
-        Iterator<Value.Struct> rows = systemRows(term).iterator();
+    private Cursor systemScan(Plan.SystemScan scan) {
         // Strict mode would hide the ids and values that are objects, without which work cannot be saved or given up.
-        return term.collection().equals(SystemTarget.UNDELIVERED)
-                ? new IteratorCursor(rows, undeliveredExtension, Typing.FLEXIBLE, scope, index)
-                : new IteratorCursor(rows, UnaryOperator.identity(), term.typing(), scope, index);
+        Typing typing = scan.term().isUndelivered() ? Typing.FLEXIBLE : scan.term().typing();
+        return new IteratorCursor(systemRows(scan.term()).iterator(), typing, scope, scan.index());
     }
 
+    private Cursor withOwnFields(Cursor rows, Plan.SystemScan scan) {
+        return ownFields == null || !scan.term().isUndelivered() ? rows : new OwnFieldsCursor(rows, ownFields, scope, scan.index());
+    }
+
+    /** A collection may build each row when it is read. The rows are kept from the second scan on. */
     private List<Value.Struct> systemRows(Term term) {
         List<Value.Struct> known = systemRows.get(term.collection());
-        if (known == null) {
-            known = readSystemRows(term);
-            systemRows.put(term.collection(), known);
-        }
-        return known;
+        List<Value.Struct> rows = known == null ? readSystemRows(term) : known instanceof RandomAccess ? known : new ArrayList<>(known);
+        systemRows.put(term.collection(), rows);
+        return rows;
     }
 
     private List<Value.Struct> readSystemRows(Term term) {
@@ -257,7 +268,7 @@ public final class Cursors {
     }
 
     private record IteratorCursor(
-            Iterator<Value.Struct> rows, UnaryOperator<Value.Struct> extension, Typing typing, Scope scope, int index)
+            Iterator<Value.Struct> rows, Typing typing, Scope scope, int index)
             implements Cursor {
         @Override
         public boolean next() {
@@ -265,12 +276,29 @@ public final class Cursors {
             if (!rows.hasNext()) {
                 return false;
             }
-            scope.rows[index] = StructRow.of(extension.apply(rows.next()), typing);
+            scope.rows[index] = StructRow.of(rows.next(), typing);
             return true;
         }
 
         @Override
         public void close() {}
+    }
+
+    private record OwnFieldsCursor(Cursor input, UnaryOperator<Value.Struct> ownFields, Scope scope, int index) implements Cursor {
+        @Override
+        public boolean next() {
+            if (!input.next()) {
+                return false;
+            }
+            Value.Struct row = Objects.requireNonNull(scope.rows[index]).document();
+            scope.rows[index] = StructRow.of(ownFields.apply(row), Typing.FLEXIBLE);
+            return true;
+        }
+
+        @Override
+        public void close() {
+            input.close();
+        }
     }
 
     private final class CountCursor implements Cursor {

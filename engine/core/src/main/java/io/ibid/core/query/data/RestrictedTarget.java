@@ -58,13 +58,6 @@ public final class RestrictedTarget extends WriteCheckedTarget {
     }
 
     @Override
-    public boolean giveUpRefused(String collection, DocumentId id) {
-        return access.mayRead(collection, id)
-                && access.mayWrite(collection, id)
-                && target.giveUpRefused(collection, id);
-    }
-
-    @Override
     public SystemTarget system() {
         throw denied("Cannot change a system: collection with a credential that has restricted permissions");
     }

@@ -12,8 +12,11 @@ public interface SystemTarget {
     /** The collection whose rows DELETE passes to {@link Target#giveUp} instead, as part of the transaction. */
     String UNDELIVERED = "undelivered";
 
-    /** The field of {@link #UNDELIVERED} that {@link Source#ownFields} adds. */
+    /** The field of {@link #UNDELIVERED} with the written values, which {@link Source#ownFields} adds. */
     String OWN_FIELDS = "fields";
+
+    /** The field of {@link #UNDELIVERED} with the paths of the removed values, which {@link Source#ownFields} adds. */
+    String OWN_REMOVALS = "removed";
 
     /** The collection whose rows DELETE passes to {@link Target#dismissLoss} instead, as part of the transaction. */
     String LOSSES = "losses";

@@ -98,11 +98,6 @@ public interface Target {
         return false;
     }
 
-    /** Like {@link #giveUp} for the present user, but only if a remote peer has refused a change of the document. */
-    default boolean giveUpRefused(String collection, DocumentId id) {
-        return false;
-    }
-
     /** Returns the target for changes of {@code system:} collections. */
     SystemTarget system();
 

@@ -103,11 +103,6 @@ public class WriteCheckedTarget implements Target {
     }
 
     @Override
-    public boolean giveUpRefused(String collection, DocumentId id) {
-        return target.giveUpRefused(collection, id);
-    }
-
-    @Override
     public SystemTarget system() {
         return target.system();
     }

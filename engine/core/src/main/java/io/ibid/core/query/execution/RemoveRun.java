@@ -25,9 +25,6 @@ final class RemoveRun {
     private final MutationOutcome outcome;
     private final String collection;
 
-    /** The ids that an EVICT names, which gives up their refused changes. Ids that a subquery finds do not count. */
-    private final Plan.@Nullable Ids named;
-
     RemoveRun(Execution execution, Program.Remove remove, Target target) {
         this.execution = execution;
         this.scope = execution.scope;
@@ -35,9 +32,6 @@ final class RemoveRun {
         this.target = target;
         this.outcome = new MutationOutcome(execution, remove, remove.returning(), target);
         this.collection = remove.target().collection();
-        this.named = remove.evict() && !execution.hasSubqueries()
-                ? remove.rows().access().ids()
-                : null;
     }
 
     Result run() {
@@ -68,16 +62,6 @@ final class RemoveRun {
                 && Arithmetic.wholeAsInteger(bounds.limit().evaluate(scope)) instanceof Value.Int(long limit)
                 && selected < limit) {
             removeHusks(limit - selected);
-        }
-        // A refused deletion or a hidden copy is not a row, so only a statement that merely names ids can select one.
-        if (named != null
-                && remove.rows().access().conditions().isEmpty()
-                && remove.rows().bounds().areOpen()) {
-            for (DocumentId id : Identifiers.withoutWarnings(named, scope)) {
-                if (target.giveUpRefused(collection, id)) {
-                    outcome.add(id, () -> null);
-                }
-            }
         }
         return outcome.result();
     }
@@ -119,8 +103,7 @@ final class RemoveRun {
     }
 
     private boolean removeDocument(DocumentId id) {
-        return (named != null && target.giveUpRefused(collection, id))
-                || (remove.evict() ? target.evict(collection, id) : target.delete(collection, id));
+        return remove.evict() ? target.evict(collection, id) : target.delete(collection, id);
     }
 
     private boolean removeSystemRow(Row row) {

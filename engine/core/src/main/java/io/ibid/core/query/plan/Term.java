@@ -3,6 +3,7 @@ package io.ibid.core.query.plan;
 import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 import static io.ibid.core.error.ErrorCode.QUERY_INVALID;
 
+import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.error.NearestName;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.schema.FieldShape;
@@ -107,5 +108,10 @@ public record Term(int at, String collection, boolean system, String alias, Typi
     @Nullable
     public String hiddenName() {
         return alias.equals(collection) ? null : collection;
+    }
+
+    /** Returns whether this is {@code system:undelivered}. */
+    public boolean isUndelivered() {
+        return system && collection.equals(SystemTarget.UNDELIVERED);
     }
 }

@@ -50,7 +50,7 @@ final class SourcePlanner {
         List<Access.Condition> asked = new ArrayList<>(parts.size());
         for (Expression part : parts) {
             Restriction restriction = settled ? Restriction.Opaque.INSTANCE : restrictions.of(part);
-            FieldUse use = settled ? FieldUse.WHOLE : FieldUse.of(index, List.of(part));
+            FieldUse use = settled && !term.system() ? FieldUse.WHOLE : FieldUse.of(index, List.of(part));
             asked.add(new Access.Condition(compiled(part), restriction, use, restriction.share()));
         }
         return new Access(term, index, scan(term, index, ids), ids != null, asked, directives);

@@ -89,16 +89,6 @@ public interface DeliveryStatus {
         return null;
     }
 
-    /**
-     * Whether the document or copy is rejected for a reason that no retry can remove: its size, or permissions that
-     * still forbid it.
-     *
-     * @param isPermitted whether the present login may write it
-     */
-    default boolean isRefusedForGood(Record record, boolean isPermitted) {
-        return false;
-    }
-
     /** Whether a final recipient (see {@link #endsAt}) has a stored document's changes up to a commit. */
     boolean isSettled(Record record, long commit);
 
@@ -107,15 +97,14 @@ public interface DeliveryStatus {
      * before them, does not.
      */
     default boolean awaitsToken(RetainedDocuments retained, Record record, UndeliveredBlobTable.Entry content) {
-        if (content.commit() == 0) {
-            return !content.author().isEmpty();
-        }
+        return content.commit() == 0 ? !content.author().isEmpty() : awaitsChange(retained, record, content.commit());
+    }
+
+    /** Whether the change that a commit has made to a document is undelivered. */
+    default boolean awaitsChange(RetainedDocuments retained, Record record, long commit) {
         // While another user was logged in, acknowledgements have passed a suspended copy.
         Suspension suspension = retained.suspension(retained.presentUser(), record.key());
-        return !isSettled(record, content.commit())
-                || (suspension != null
-                        && content.commit() > suspension.after()
-                        && content.commit() <= suspension.upTo());
+        return !isSettled(record, commit) || (suspension != null && commit > suspension.after() && commit <= suspension.upTo());
     }
 
     /**

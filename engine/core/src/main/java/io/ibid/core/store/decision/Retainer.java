@@ -1,5 +1,7 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.store.image.LostCommits.LostRange;
+import io.ibid.core.store.image.LostCommits;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -43,6 +45,11 @@ final class Retainer {
     private final LinkedHashSet<GivenUp> givenUp = new LinkedHashSet<>();
     private int givenUpAtSavepoint;
 
+    /** The commits whose undelivered work the transaction discards. */
+    private final List<LostRange> lost = new ArrayList<>();
+
+    private int lostAtSavepoint;
+
     private record GivenUp(DocumentKey key, int user) {}
 
     /** @param image the state, with the transaction's own dictionaries */
@@ -56,10 +63,12 @@ final class Retainer {
     void savepoint() {
         addedAtSavepoint = added;
         givenUpAtSavepoint = givenUp.size();
+        lostAtSavepoint = lost.size();
     }
 
     void rollback() {
         added = addedAtSavepoint;
+        lost.subList(lostAtSavepoint, lost.size()).clear();
         if (givenUp.size() > givenUpAtSavepoint) {
             givenUp.stream().skip(givenUpAtSavepoint).toList().forEach(givenUp::remove);
         }
@@ -76,7 +85,11 @@ final class Retainer {
      */
     @Nullable
     Document copyOf(Pending pending, Record record) {
-        return retention.documentsMax() == 0 || !isUndelivered(pending) ? null : retain(pending, record);
+        if (retention.documentsMax() == 0) {
+            discardStored(pending);
+            return null;
+        }
+        return isUndelivered(pending) ? retain(pending, record) : null;
     }
 
     /** Returns the copy to retain as {@link #copyOf} does, whether or not the document is delivered. */
@@ -162,20 +175,6 @@ final class Retainer {
                 && retention.delivery().refusal(newest) != null;
     }
 
-    /**
-     * Whether the rejected change can never arrive under the present login. Without a login, the remote peer's
-     * rejection is final.
-     */
-    boolean isRefusedForGood(Pending pending) {
-        if (!isRefused(pending)) {
-            return false;
-        }
-        LoginTable.User user = LoginTable.present(image);
-        boolean isPermitted = user != null
-                && LoginTable.permissionsOf(image, user).mayWrite(pending.key.collection(), pending.key.id());
-        return retention.delivery().isRefusedForGood(Objects.requireNonNull(newest(pending)), isPermitted);
-    }
-
     /** Returns a filter for the blobs whose tokens belong to a user's undelivered changes of the document. */
     Predicate<UndeliveredBlobTable.Entry> addedByChanges(Pending pending, int user) {
         if (user == presentUser()) {
@@ -211,7 +210,32 @@ final class Retainer {
 
     /** Drops the user's stored copy. Returns whether there was one. */
     boolean giveUp(DocumentKey key, int user) {
-        return user >= 0 && stored.get(user, key) != null && givenUp.add(new GivenUp(key, user));
+        Record copy = user < 0 ? null : stored.get(user, key);
+        if (copy == null || !givenUp.add(new GivenUp(key, user))) {
+            return false;
+        }
+        Suspension suspension = stored.suspension(user, key);
+        long settled = retention.delivery().settledUpTo(key);
+        lose(key, suspension == null ? settled : Math.min(settled, suspension.after()), copy.commit());
+        return true;
+    }
+
+    /** Notes that the undelivered changes of the stored document, if it has any, are discarded. */
+    void discardStored(Pending pending) {
+        if (pending.base != null && own.isUndelivered(pending.base)) {
+            lose(pending.key, retention.delivery().settledUpTo(pending.key), pending.base.commit());
+        }
+    }
+
+    private void lose(DocumentKey key, long after, long upTo) {
+        if (upTo > 0 && retention.delivery().isExpected(key.collection())) {
+            lost.add(new LostRange(LostCommits.Reason.GIVEN_UP, Math.min(after, upTo - 1), upTo, key));
+        }
+    }
+
+    /** Returns the write that fails the waits for the discarded work, if there is any. */
+    List<SidePut> lostCommits() {
+        return lost.isEmpty() ? List.of() : List.of(LostCommits.addition(image.snapshot(), lost));
     }
 
     /**
@@ -241,11 +265,14 @@ final class Retainer {
         if (user != presentUser()) {
             ofOthers.addAll(References.of(image.record(key)));
         }
-        return new UndeliveredBlobTable(image)
-                .of(key).stream()
-                        .filter(entry -> isMeant.test(entry) && !ofOthers.contains(entry.id()))
-                        .flatMap(entry -> entry.removals().stream())
-                        .toList();
+        List<SidePut> removals = new ArrayList<>();
+        for (UndeliveredBlobTable.Entry entry : new UndeliveredBlobTable(image).of(key)) {
+            if (isMeant.test(entry) && !ofOthers.contains(entry.id())) {
+                removals.addAll(entry.removals());
+                lose(key, entry.commit() - 1, entry.commit());
+            }
+        }
+        return removals;
     }
 
     /** @param isChanged whether the transaction also writes or evicts the document */

@@ -477,15 +477,6 @@ public final class Transaction implements Target {
     }
 
     @Override
-    public boolean giveUpRefused(String collection, DocumentId id) {
-        Pending pending = load(new DocumentKey(collection, id));
-        return !pending.isChanged()
-                && pending.evicted() == null
-                && retainer.isRefusedForGood(pending)
-                && giveUp(collection, id, null);
-    }
-
-    @Override
     public boolean giveUp(String collection, DocumentId id, @Nullable String userId) {
         DocumentKey key = new DocumentKey(collection, id);
         Pending pending = load(key);
@@ -498,6 +489,7 @@ public final class Transaction implements Target {
         if (!hadCopy && pending.base == null && pending.encoded() == null && pending.evicted() == null) {
             return hadContents;
         }
+        retainer.discardStored(pending);
         sidePuts.add(Suspension.removal(image, user, key));
         evictWithoutTrace(pending, null, keepIfDelivered(pending));
         return true;
@@ -770,6 +762,7 @@ public final class Transaction implements Target {
 
     private Iterable<Change.DocumentChange> sealDocuments() {
         keepRewrittenContents();
+        sidePuts.addAll(retainer.lostCommits());
         for (DocumentKey key : hadTokens) {
             Pending pending = pendings.get(key);
             if (pending != null) {

@@ -1,5 +1,13 @@
 package io.ibid.core.store.read;
 
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Path;
+import io.ibid.core.crdt.Slots;
+import java.util.stream.IntStream;
+import java.util.function.BiPredicate;
+import java.util.TreeMap;
+import java.util.SortedMap;
+import java.util.List;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Author;
@@ -48,36 +56,76 @@ public final class OwnValues {
         actors = FormerIdentities.actors(image);
     }
 
-    /** Adds the values to a row of {@code system:undelivered}, if that row is about a document of the present user. */
-    Value.Struct addTo(Value.Struct row) {
+    /**
+     * Adds the undelivered values and removals to a row of {@code system:undelivered}, if that row is about a document of
+     * the present user.
+     *
+     * @param isUndelivered tests the change that a commit has made to a document
+     */
+    public Value.Struct addTo(Value.Struct row, BiPredicate<Record, Long> isUndelivered) {
         if (!row.get("user_id").equals(userId)
                 || row.get("attachment_id") instanceof Value.Text
                 || !(row.get("collection") instanceof Value.Text(String collection))) {
             return row;
         }
-        Document own = of(new DocumentKey(collection, DocumentId.of(row.get("document_id"))));
+        DocumentKey key = new DocumentKey(collection, DocumentId.of(row.get("document_id")));
+        SortedMap<Dot, Long> commits = new TreeMap<>();
+        Document own = of(key, commits);
         // The store may have lost its former identity. An app that saved empty values would then give up the real ones.
-        boolean isUnknown = own.slots().isEmpty() && Metadata.inheritedUpTo(image.snapshot()) > 0;
-        return isUnknown
-                ? row
-                : row.with(SystemTarget.OWN_FIELDS, own.reading().root().value());
+        if (own.slots().isEmpty() && Metadata.inheritedUpTo(image.snapshot()) > 0) {
+            return row;
+        }
+        Record stored = image.record(key);
+        Record newest = stored == null ? retained.get(key) : stored;
+        commits.values().removeIf(commit -> newest != null && !isUndelivered.test(newest, commit));
+        Document undelivered = own.onlyEvents(commits::containsKey);
+        Value.Struct withValues = row.with(SystemTarget.OWN_FIELDS, undelivered.reading().root().value());
+        List<Value> removed = removedPaths(undelivered.slots());
+        return removed.isEmpty() ? withValues : withValues.with(SystemTarget.OWN_REMOVALS, new Value.Array(removed));
+    }
+
+    /** Returns the paths at which the slots have a removal, and neither a value of another type nor one below or above. */
+    private static List<Value> removedPaths(Slots slots) {
+        Set<Path> removed = new TreeSet<>();
+        Set<Path> written = new TreeSet<>();
+        Set<Path> aboveWritten = new TreeSet<>();
+        for (int i = 0; i < slots.size(); i++) {
+            Path path = slots.key(i).path();
+            if (!slots.slot(i).isLive()) {
+                removed.add(path);
+            } else if (slots.key(i).rank() != FieldType.MAP.rank() && written.add(path)) {
+                aboveWritten.addAll(prefixes(path));
+            }
+        }
+        return removed.stream()
+                .filter(path -> !path.keys().isEmpty()
+                        && !aboveWritten.contains(path)
+                        && prefixes(path).stream().noneMatch(written::contains))
+                .<Value>map(path -> new Value.Array(path.keys().stream().<Value>map(Value::of).toList()))
+                .toList();
+    }
+
+    /** Returns the path and those of the maps above it. */
+    private static List<Path> prefixes(Path path) {
+        List<String> keys = path.keys();
+        return IntStream.rangeClosed(1, keys.size()).mapToObj(length -> new Path(keys.subList(0, length))).toList();
     }
 
     /** Returns whether the user has written a token of the blob into the document. */
     public boolean hasToken(DocumentKey key, AttachmentId id) {
-        return References.of(Record.of(key, of(key))).contains(id);
+        return References.of(Record.of(key, of(key, new TreeMap<>()))).contains(id);
     }
 
-    private Document of(DocumentKey key) {
-        Set<Dot> events = new TreeSet<>();
+    /** @param events receives the user's events, each with the first commit that is known to have it */
+    private Document of(DocumentKey key, SortedMap<Dot, Long> events) {
         Document joined = new Document();
         join(image.record(key), joined, events);
         join(retained.get(key), joined, events);
-        return joined.onlyEvents(events::contains);
+        return joined.onlyEvents(events::containsKey);
     }
 
     /** Merges a version into the joined document, and collects its events that are the user's. */
-    private void join(@Nullable Record version, Document joined, Set<Dot> events) {
+    private void join(@Nullable Record version, Document joined, SortedMap<Dot, Long> events) {
         if (version == null) {
             return;
         }
@@ -92,7 +140,7 @@ public final class OwnValues {
             if (cause != null
                     && (author.owns(cause.actor()) || actors.test(cause.actor()))
                     && isOfUser(arrivals.commit(i))) {
-                events.add(event);
+                events.merge(event, arrivals.commit(i), Math::min);
             }
         }
         joined.mergeStored(document);

@@ -154,7 +154,7 @@ public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRo
     @Override
     public UnaryOperator<Value.Struct> ownFields(@Nullable String userId) {
         return LoginTable.isPresent(snapshot.image(), userId)
-                ? new OwnValues(snapshot)::addTo
+                ? systemRows.ownFields(snapshot)
                 : UnaryOperator.identity();
     }
 

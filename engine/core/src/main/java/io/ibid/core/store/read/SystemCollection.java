@@ -1,5 +1,6 @@
 package io.ibid.core.store.read;
 
+import java.util.function.UnaryOperator;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Target;
@@ -19,6 +20,11 @@ public interface SystemCollection {
 
     /** Returns the current rows, each with an {@code _id}. */
     List<Value.Struct> rows();
+
+    /** Returns a function that adds to a row the values that only the present user may see. */
+    default UnaryOperator<Value.Struct> ownFields(Published now) {
+        return UnaryOperator.identity();
+    }
 
     /**
      * Adds a row, if the collection supports that.

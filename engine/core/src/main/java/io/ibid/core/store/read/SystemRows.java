@@ -1,5 +1,6 @@
 package io.ibid.core.store.read;
 
+import java.util.function.UnaryOperator;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.index.Index;
@@ -77,6 +78,12 @@ public final class SystemRows implements SystemTarget {
             case INDEXES -> IndexListing.rows(moment);
             default -> null;
         };
+    }
+
+    /** See {@link SystemCollection#ownFields}. */
+    UnaryOperator<Value.Struct> ownFields(Published moment) {
+        SystemCollection undelivered = registered.get(UNDELIVERED);
+        return undelivered == null ? UnaryOperator.identity() : undelivered.ownFields(moment);
     }
 
     @Override

@@ -53,6 +53,17 @@ public final class ChangeHistory {
         return 31 * key.collection().hashCode() + Arrays.hashCode(key.id().bytes());
     }
 
+    /** Returns whether the commit has changed the document. Returns true if the history does not reach back to it. */
+    public boolean mayHaveChanged(DocumentKey key, long commit) {
+        int hash = hash(key);
+        for (int i = size - 1; i >= 0 && commits[i] >= commit; i--) {
+            if (commits[i] == commit && (hashes[i] == hash || hashes[i] == ANY)) {
+                return true;
+            }
+        }
+        return commit <= from;
+    }
+
     /**
      * Returns the last commit before the document's first change after the given commit. Returns the given commit if
      * the history does not show that change.

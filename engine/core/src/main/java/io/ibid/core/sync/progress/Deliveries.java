@@ -1,5 +1,7 @@
 package io.ibid.core.sync.progress;
 
+import java.util.TreeSet;
+import java.util.ArrayList;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.env.Clock;
@@ -61,6 +63,9 @@ public final class Deliveries implements DeliveryStatus {
     private static final String NAMESPACE = "sync";
 
     private static final String WITHHELD = "withheld from servers";
+
+    /** The namespace of the local state that names the collections which {@link #savedScopes} has ever had. */
+    private static final String EVER_WITHHELD = "ever withheld from servers";
 
     private final boolean isServer;
     private final SetAsideIndex setAside;
@@ -275,11 +280,14 @@ public final class Deliveries implements DeliveryStatus {
                 }));
         SyncScopes next = new SyncScopes(withheld);
         if (isSaveDue || !next.equals(savedScopes)) {
+            Set<String> everWithheld = new TreeSet<>(withheld.keySet());
+            everWithheld.addAll(Objects.requireNonNullElse(savedScopes, next).byCollection().keySet());
             isSaveDue = false;
             savedScopes = next;
             Value.Struct.Builder names = Value.Struct.builder();
             withheld.forEach((collection, scope) -> names.put(collection, Value.of(scope.name())));
-            List<SidePut> puts = List.of(LocalStateTable.put(NAMESPACE, WITHHELD, names.build()));
+            List<SidePut> puts = new ArrayList<>(List.of(LocalStateTable.put(NAMESPACE, WITHHELD, names.build())));
+            everWithheld.forEach(collection -> puts.add(LocalStateTable.put(EVER_WITHHELD, collection, Value.TRUE)));
             writer.submit(head -> head.localState(puts), decided -> {
                 if (decided instanceof Decided.Failed) {
                     isSaveDue = true;
@@ -294,6 +302,14 @@ public final class Deliveries implements DeliveryStatus {
         return saved == null
                 ? Collections.emptySortedSet()
                 : saved.byCollection().keySet();
+    }
+
+    /**
+     * Returns whether acknowledgements may have passed the collection's changes while a scope withheld them. A server
+     * that refuses such a document later may lack all of its changes.
+     */
+    public static boolean wasEverWithheld(Snapshot snapshot, String collection) {
+        return LocalStateTable.get(snapshot, EVER_WITHHELD, collection) != null;
     }
 
     private static @Nullable SyncScopes loadScopes(Snapshot snapshot) {
@@ -395,22 +411,6 @@ public final class Deliveries implements DeliveryStatus {
 
     @Override
     public @Nullable String refusal(Record record) {
-        SetAsideReason reason = refusalReason(record);
-        return reason == null ? null : reason.label();
-    }
-
-    @Override
-    public boolean isRefusedForGood(Record record, boolean isPermitted) {
-        SetAsideReason reason = refusalReason(record);
-        return reason != null
-                && switch (reason) {
-                    case TOO_LARGE, BOUNDS -> true;
-                    case PERMISSION -> !isPermitted;
-                    case CLOCK, MEMORY, UNKNOWN -> false;
-                };
-    }
-
-    private @Nullable SetAsideReason refusalReason(Record record) {
         DocumentKey key = record.key();
         for (Map.Entry<PeerKey, SetAside> each : setAside.byPeer().entrySet()) {
             SetAsideList.Entry listed = each.getValue().outgoing().documents().get(key);
@@ -419,7 +419,7 @@ public final class Deliveries implements DeliveryStatus {
                 continue;
             }
             if (stillApplies(listed.reason(), record, ack)) {
-                return listed.reason();
+                return listed.reason().label();
             }
         }
         return null;

@@ -301,6 +301,11 @@ public final class SyncStatus {
         return false;
     }
 
+    /** Returns the outcomes of the waits for commits at this moment. Loop only. */
+    public CommitOutcomes outcomes() {
+        return new CommitOutcomes(host, this, open);
+    }
+
     private boolean isHeldBack(long commit, boolean isServer) {
         try (Published now = host.published()) {
             return undelivered.syncedUpTo(now, isServer) < commit || (isServer && undelivered.holdsBack(now, commit));
@@ -327,7 +332,7 @@ public final class SyncStatus {
                 new ReadOnlyCollection("peer_access", this::accessRows),
                 new ReadOnlyCollection("authors", this::authorRows),
                 subscriptions,
-                new ReadOnlyCollection(SystemTarget.UNDELIVERED, this::undeliveredRows),
+                new UndeliveredCollection(host, undelivered),
                 new ReadOnlyCollection("unsynced_evictions", this::unsyncedEvictionRows),
                 degradations);
     }
@@ -418,16 +423,6 @@ public final class SyncStatus {
         return snapshot.peers().stream()
                 .flatMap(peer -> Stream.ofNullable(peer.recipient()))
                 .toList();
-    }
-
-    private List<Value.Struct> undeliveredRows() {
-        try (Published now = host.published()) {
-            boolean isUserPresent = host.config().isServer()
-                    || LoginTable.isPresent(now.image(), host.access().login().userId());
-            return undelivered.list(now).stream()
-                    .map(work -> UndeliveredWork.row(work, isUserPresent))
-                    .toList();
-        }
     }
 
     private List<Value.Struct> unsyncedEvictionRows() {

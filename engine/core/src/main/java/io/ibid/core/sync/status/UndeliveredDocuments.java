@@ -43,7 +43,7 @@ final class UndeliveredDocuments implements UndeliveredSource {
         return listing.rows();
     }
 
-    /** Collects the rows, and keeps work that only waits from displacing work that needs attention. */
+    /** Collects the rows. Work that needs attention precedes work that only waits. */
     private final class Listing {
         private final int present;
         private final SortedMap<Integer, String> userIds = new TreeMap<>();
@@ -55,21 +55,18 @@ final class UndeliveredDocuments implements UndeliveredSource {
             LoginTable.users(now.image()).forEach(user -> userIds.put(user.number(), user.id()));
         }
 
-        /** Returns whether there is capacity for more. */
+        /** Returns true, so that the scan continues. */
         boolean add(int user, Record record, boolean isCopy) {
             String reason = user == present ? deliveries.refusal(record) : Undelivered.OTHER_USER;
             List<Undelivered> rows = reason == null ? waiting : stuck;
-            if (!StoreThreshold.UNDELIVERED_ROWS.isReachedBy(rows.size())) {
-                rows.add(new Undelivered(
-                        record.isTombstone() ? Undelivered.Kind.DELETION : Undelivered.Kind.CHANGE,
-                        record.key(),
-                        null,
-                        isCopy,
-                        Objects.requireNonNullElse(reason, Undelivered.WAITING),
-                        userIds.get(user),
-                        record.sizeBytes()));
-            }
-            return !StoreThreshold.UNDELIVERED_ROWS.isReachedBy(stuck.size());
+            return rows.add(new Undelivered(
+                    record.isTombstone() ? Undelivered.Kind.DELETION : Undelivered.Kind.CHANGE,
+                    record.key(),
+                    null,
+                    isCopy,
+                    Objects.requireNonNullElse(reason, Undelivered.WAITING),
+                    userIds.get(user),
+                    record.sizeBytes()));
         }
 
         List<Undelivered> rows() {

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.status;
 
+import org.jspecify.annotations.Nullable;
 import io.ibid.core.platform.Hex;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.UndeliveredSource;
@@ -46,6 +47,14 @@ public final class UndeliveredWork implements UndeliveredSource {
     @Override
     public boolean holdsBack(Published now, long commit) {
         return sources.stream().anyMatch(source -> source.holdsBack(now, commit));
+    }
+
+    @Override
+    public @Nullable Undelivered obstacle(Published now, long commit) {
+        return sources.stream()
+                .flatMap(source -> Stream.ofNullable(source.obstacle(now, commit)))
+                .findFirst()
+                .orElse(null);
     }
 
     /**

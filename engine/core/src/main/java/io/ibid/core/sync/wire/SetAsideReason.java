@@ -19,7 +19,7 @@ public enum SetAsideReason {
 
     PERMISSION(
             "permissionDenied",
-            "the sender may not write it, or the receiver may not read it; grant the permission or the membership, or give the change up at the sender with an EVICT that names the document's _id"),
+            "the sender may not write it, or the receiver may not read it; grant the permission or the membership, or give the change up at the sender with DELETE FROM system:undelivered"),
 
     BOUNDS(
             "documentTooManyWriters",
