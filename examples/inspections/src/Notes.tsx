@@ -41,10 +41,12 @@ export function NoteView({ note }: { note: Note }) {
 /** A tick has only its item's id. The text comes from the checklist, if the user may read that. */
 function Edits({ job, edits }: { job: JobId; edits: InboxEditsElement[] }) {
   const items = useQuery<Checklists>('SELECT * FROM checklists WHERE _id = :job', { job }).data.at(0)?.items;
-  return edits.map(({ _id: id, text, ok }) => (
+  return edits.map(({ _id: id, text, ok, moved, removed }) => (
     <bdi key={id} className="edit">
       {text ?? items?.find((item) => item._id === id)?.text ?? 'an item'}
       {typeof ok === 'boolean' && (ok ? ' (ticked)' : ' (unticked)')}
+      {moved && ' (moved)'}
+      {removed && ' (removed)'}
     </bdi>
   ));
 }

@@ -2,9 +2,11 @@ import { useDitto, useQuery } from '@ibid/sdk/react';
 import type { JobId, Note } from './database';
 import { Form } from './Form';
 import { NoteView } from './Notes';
+import type { InboxEditsElement } from './schema.generated';
 
 /** All of the user's work that a connection alone will not deliver. A forbidden photo is shown with its note. */
-const REFUSED = `SELECT _id, collection, document_id, kind, reason, fields, serialize_json([document_id, fields]) AS json,
+const REFUSED = `SELECT _id, collection, document_id, kind, reason, fields, removed,
+    serialize_json({'id': document_id, 'written': fields, 'removed': removed}) AS json,
     may_write('inbox', {'job': coalesce(document_id.job, document_id)}) AS maySend
   FROM system:undelivered u
   WHERE user_id = :user AND reason != 'waiting' AND (kind != 'content' OR NOT EXISTS (
@@ -12,12 +14,12 @@ const REFUSED = `SELECT _id, collection, document_id, kind, reason, fields, seri
   ORDER BY collection DESC, document_id`;
 const DISCARD = 'DELETE FROM system:undelivered WHERE _id = :row';
 
-/** In `fields`, a list is a map from each element's id to what the user has written in it. */
-type WrittenItems = Record<string, { value?: { text?: string; ok?: boolean } }>;
+/** In `fields`, a list is a map from each element's id to what the server lacks of it. Only a new element has `at`. */
+type WrittenItems = Record<string, { value?: { text?: string; ok?: boolean }; at?: unknown; moved?: unknown }>;
 
 type Refused = { _id: string; kind: string; reason: string; json: string; maySend: boolean } & (
   | { collection: 'notes'; document_id: Note['_id']; fields?: Omit<Note, '_id'> }
-  | { collection: 'checklists'; document_id: JobId; fields?: { items?: WrittenItems } }
+  | { collection: 'checklists'; document_id: JobId; fields?: { items?: WrittenItems }; removed?: string[][] }
   | { collection: 'jobs' | 'shares' | 'inbox' }
 );
 
@@ -70,9 +72,21 @@ function asNote(row: Refused, author: string): Note | undefined {
     return { ...row.fields, _id: row.document_id };
   }
   if (row.kind === 'change' && row.collection === 'checklists') {
-    const edits = Object.entries(row.fields?.items ?? {}).map(([_id, { value }]) => ({ ...value, _id }));
+    const edits = editsOf(row.fields?.items ?? {}, row.removed ?? []);
     const _id = { job: row.document_id, id: crypto.randomUUID() };
     return { _id, author, text: 'I have edited the checklist.', written: Date.now(), edits };
   }
   return undefined;
+}
+
+function editsOf(written: WrittenItems, removedPaths: string[][]): InboxEditsElement[] {
+  const changes = Object.entries(written).map(([_id, { value, at, moved }]) => ({
+    ...value,
+    _id,
+    ...(moved !== undefined && at === undefined && { moved: true }),
+  }));
+  const removals = removedPaths.flatMap(([list, _id, part]) =>
+    list === 'items' && _id !== undefined && part === 'at' ? [{ _id, removed: true }] : [],
+  );
+  return [...changes, ...removals];
 }

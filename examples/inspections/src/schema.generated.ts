@@ -116,6 +116,8 @@ export interface InboxEditsElement {
   _id: string;
   text?: string | null;
   ok?: boolean | null;
+  moved?: boolean | null;
+  removed?: boolean | null;
 }
 
 /** What `store.fetchAttachment` takes. The result of `store.newAttachment` is one. */

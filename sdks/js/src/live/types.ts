@@ -56,8 +56,10 @@ export interface RefusedWork {
   readonly document_id: Untyped;
   readonly kind: 'change' | 'deletion' | 'content';
   readonly reason: string;
-  /** The written values, which only their author sees. */
+  /** The written values that the server lacks, which only their author sees. */
   readonly fields?: Record<string, Untyped>;
+  /** The paths of the values that the author has removed, if there are any. */
+  readonly removed?: readonly (readonly string[])[];
 }
 
 export interface UserState {
