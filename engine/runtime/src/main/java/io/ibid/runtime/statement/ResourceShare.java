@@ -1,5 +1,8 @@
 package io.ibid.runtime.statement;
 
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.image.SidePut;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +28,11 @@ public interface ResourceShare {
      * calls it.
      */
     default void onAwaitingDurability() {}
+
+    /** Returns the writes by which a mutation on this state records its request, so that a repetition can be rejected. */
+    default List<SidePut> requestRecord(Published state) {
+        return List.of();
+    }
 
     /** Returns the client's memory, or null if its statements draw directly on the budget of the process. */
     default @Nullable Memory memory() {

@@ -112,6 +112,9 @@ public final class StatementRun {
         if (!statement.isReadOnly() && statement.calls(PeerFunction.SUBSCRIBED)) {
             context().requireSubscriptions();
         }
+        if (!statement.isReadOnly()) {
+            how.share().requestRecord(transaction.base()).forEach(transaction::put);
+        }
         return statement.execute(context().checked(transaction), arguments, limits());
     }
 

@@ -5,6 +5,11 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_BODY_BUDGET_WAIT_MS;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_RUNNING_STATEMENTS;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_UNBUDGETED_BODY_BYTES;
 
+import io.ibid.server.threshold.ListenerThreshold;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.image.RequestIdTable;
+import io.ibid.core.store.image.SidePut;
+import java.util.List;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.runtime.statement.ResourceShare;
 import io.ibid.server.http.BodyMemory;
@@ -25,16 +30,32 @@ public final class ClientShare implements ResourceShare {
     /** The worker that runs the statements of this share, if any. */
     private final @Nullable Worker worker;
 
+    /** The name under which the request's writes store its id; null if it has none. */
+    private final @Nullable String storedRequestId;
+
     ClientShare(Admission admission, Client client, @Nullable DatabaseAdmission database) {
-        this(admission, client, database, null);
+        this(admission, client, database, null, null);
     }
 
     private ClientShare(
-            Admission admission, Client client, @Nullable DatabaseAdmission database, @Nullable Worker worker) {
+            Admission admission, Client client, @Nullable DatabaseAdmission database, @Nullable Worker worker, @Nullable String storedRequestId) {
+        this.storedRequestId = storedRequestId;
         this.worker = worker;
         this.admission = admission;
         this.client = client;
         this.database = database;
+    }
+
+    /** Returns this share for a request whose writes store its id under this name. */
+    public ClientShare withRequestId(String storedId) {
+        return new ClientShare(admission, client, database, worker, storedId);
+    }
+
+    @Override
+    public List<SidePut> requestRecord(Published state) {
+        return storedRequestId == null
+                ? List.of()
+                : RequestIdTable.addition(state.image().snapshot(), storedRequestId, ListenerThreshold.REMEMBERED_REQUEST_IDS.value());
     }
 
     private boolean isOperator() {
@@ -153,7 +174,7 @@ public final class ClientShare implements ResourceShare {
 
         /** Returns the share for the statement that this worker runs. */
         public ClientShare share() {
-            return new ClientShare(admission, client, database, this);
+            return new ClientShare(admission, client, database, this, storedRequestId);
         }
 
         /**

@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The request ids of one database's latest writes. When there are too many, an expired id is dropped, or else the
+ * The request ids of one database's latest writes in this process, including those in flight. When there are too many, an expired id is dropped, or else the
  * oldest id of the credential that has the most. So a busy credential displaces no recent id of another. Thread-safe.
  */
 public final class RequestIds {
@@ -70,6 +70,11 @@ public final class RequestIds {
         if (loser != null) {
             remove(loser.getKey(), loser.getValue().firstEntry().getKey());
         }
+    }
+
+    /** Returns the name under which the store keeps a credential's id. */
+    public static String storedName(String credential, String id) {
+        return digest(credential.length() + ":" + credential + id).toString();
     }
 
     private static UUID digest(String id) {

@@ -1,5 +1,8 @@
 package io.ibid.server.filter;
 
+import io.ibid.server.database.HostedDatabase;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.image.RequestIdTable;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Method;
@@ -27,7 +30,8 @@ public final class RepeatedRequests implements Filter {
         }
         RequestIds ids = exchange.share().requestIds();
         String credential = exchange.principal().name();
-        if (!ids.add(credential, id)) {
+        String storedId = RequestIds.storedName(credential, id);
+        if (isStored(exchange, storedId) || !ids.add(credential, id)) {
             throw new Failure(
                             409,
                             "http/repeated-request",
@@ -35,6 +39,7 @@ public final class RepeatedRequests implements Filter {
                                     + " check whether the first one has taken effect")
                     .rejection();
         }
+        exchange.storeRequestId(storedId);
         exchange.onNoEffect(() -> ids.remove(credential, id));
         try {
             next.run();
@@ -42,6 +47,17 @@ public final class RepeatedRequests implements Filter {
             if (!exchange.hasNoEffect()) {
                 ids.trim();
             }
+        }
+    }
+
+    /** Returns whether a write has stored the id, perhaps before a restart or under another leader. */
+    private static boolean isStored(Exchange exchange, String storedId) {
+        HostedDatabase database = exchange.hostedDatabase();
+        if (database == null) {
+            return false;
+        }
+        try (Published now = database.open().published()) {
+            return RequestIdTable.contains(now.image().snapshot(), storedId);
         }
     }
 

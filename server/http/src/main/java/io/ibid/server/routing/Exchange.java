@@ -58,6 +58,7 @@ public final class Exchange {
     private Target target;
     private String databaseId;
     private @Nullable HostedDatabase database;
+    private @Nullable String storedRequestId;
     private @Nullable ResponseGuard guard;
     private boolean mayHaveCommitted;
     private boolean hasNoEffect;
@@ -307,7 +308,13 @@ public final class Exchange {
     public ClientShare share() {
         Client.Kind kind =
                 principal.role() == Role.OPERATOR ? Client.Kind.OPERATOR : Client.Kind.of(principal.permissions());
-        return admission.shareOf(new Client(databaseId, principal.name(), kind), database);
+        ClientShare share = admission.shareOf(new Client(databaseId, principal.name(), kind), database);
+        return storedRequestId == null ? share : share.withRequestId(storedRequestId);
+    }
+
+    /** Lets each write of this request store the request's id under this name. */
+    public void storeRequestId(String storedId) {
+        storedRequestId = storedId;
     }
 
     /** Returns the memory for reading the body with {@link #readBytes}. The caller closes it. */

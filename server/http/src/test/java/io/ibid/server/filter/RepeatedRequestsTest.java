@@ -33,6 +33,17 @@ public class RepeatedRequestsTest {
         repeatedIdsAreRejected(folder, Tuning.production());
     }
 
+    @Test
+    void the_id_of_a_write_outlasts_a_restart(@TempDir Path folder) {
+        try (RealServer server = new RealServer(folder)) {
+            assertThat(insert(server, RealServer.KEY, "a")).isEqualTo(200);
+        }
+        try (RealServer server = new RealServer(folder)) {
+            assertThat(Stream.of("a", "b").map(id -> insert(server, RealServer.KEY, id))).containsExactly(409, 200);
+            assertThat(server.execute("SELECT COUNT(*) AS n FROM notes").body()).contains("\"n\":2");
+        }
+    }
+
     public static void repeatedIdsAreRejected(Path folder, Tuning tuning) {
         try (Tuning.Scope scope =
                         tuning.with(ListenerThreshold.REMEMBERED_REQUEST_IDS, 2).install();
