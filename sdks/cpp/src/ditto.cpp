@@ -70,7 +70,13 @@ std::future<std::shared_ptr<Ditto>> Ditto::open_async(DittoConfig config) {
 }
 
 void Ditto::delete_store(const DittoConfig &config) {
-    detail::Client::process().call("database.delete", location_of(config));
+    detail::Client::process().call("database.delete", location_and_key_of(config));
+}
+
+void Ditto::discard_store(const DittoConfig &config) {
+    detail::Json request = location_of(config);
+    request["discardsUndelivered"] = true;
+    detail::Client::process().call("database.delete", request);
 }
 
 void Ditto::change_encryption_key(const DittoConfig &config, const std::vector<std::uint8_t> &new_key) {

@@ -140,9 +140,19 @@ public sealed class Ditto : IDisposable, IAsyncDisposable
         return Task.Run(() => Open(copy), cancellationToken);
     }
 
-    /// <summary>Deletes a closed database with all that it has not delivered, if there is one.</summary>
-    public static void DeleteStore(DittoConfig config) =>
-        Client.Process.Call("database.delete", ("databaseID", config.DatabaseId), ("directory", config.PersistenceDirectory));
+    /// <summary>Deletes a closed database, if there is one. It fails if it finds work that the server lacks.</summary>
+    public static void DeleteStore(DittoConfig config) => Client.Process.Call(
+        "database.delete",
+        ("databaseID", config.DatabaseId),
+        ("directory", config.PersistenceDirectory),
+        ("encryptionKey", config.EncryptionKey));
+
+    /// <summary>Deletes a closed database even with undelivered work, which is then lost.</summary>
+    public static void DiscardStore(DittoConfig config) => Client.Process.Call(
+        "database.delete",
+        ("databaseID", config.DatabaseId),
+        ("directory", config.PersistenceDirectory),
+        ("discardsUndelivered", true));
 
     /// <summary>Encrypts a closed database, or rotates its key. The configuration has the present key, if there is one.</summary>
     public static void ChangeEncryptionKey(DittoConfig config, byte[] newKey) => Client.Process.Call(

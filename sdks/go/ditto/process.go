@@ -83,10 +83,19 @@ func DefaultRootDirectory() string {
 	return describeProcess().RootDirectory
 }
 
-// DeleteStore deletes a closed database with its attachments, logins and undelivered work. It needs no key, and does
-// nothing if there is no database.
+// DeleteStore deletes a closed database with its attachments and logins. It needs no key, and does nothing if there is
+// no database. It fails with [ErrStoreBackend] if it finds work that the server lacks.
 func DeleteStore(config *DittoConfig) error {
-	return doInProcess("database.delete", config.location())
+	arguments := config.location()
+	arguments["encryptionKey"] = config.orDefault().EncryptionKey
+	return doInProcess("database.delete", arguments)
+}
+
+// DiscardStore is like [DeleteStore], but also deletes a database with undelivered work, which is then lost.
+func DiscardStore(config *DittoConfig) error {
+	arguments := config.location()
+	arguments["discardsUndelivered"] = true
+	return doInProcess("database.delete", arguments)
 }
 
 // ChangeEncryptionKey encrypts a closed database with a key of 32 bytes. The configuration has the present key, if any.

@@ -74,17 +74,27 @@ export class Ditto {
   }
 
   /**
-   * Deletes the database that {@link open} would open: its documents, including unsynced changes, its attachments, logins and device key. It needs
-   * no encryption key and no free space. Other peers keep their copies. Does nothing if there is no such database.
+   * Deletes the database that {@link open} would open: its documents, attachments, logins and device key. It fails with `store/backend` if it
+   * finds work that the server lacks. It needs no encryption key and no free space. Does nothing if there is no such database.
    *
    * In a browser, it first closes the instances of all tabs. In Node it fails with `store/persistence-directory-locked` while the database is open.
    */
-  static async deleteStore(config: DittoConfig): Promise<void> {
+  static deleteStore(config: DittoConfig): Promise<void> {
+    return Ditto.#delete(config, { discardsUndelivered: false });
+  }
+
+  /** Like {@link deleteStore}, but also deletes a database with undelivered work, which is then lost. */
+  static discardStore(config: DittoConfig): Promise<void> {
+    return Ditto.#delete(config, { discardsUndelivered: true });
+  }
+
+  static async #delete(config: DittoConfig, mode: { discardsUndelivered: boolean }): Promise<void> {
     requireSupport();
-    const name = nameOf(checkedCopy(config));
+    const encryptionKey = config?.encryptionKey && bytesIfIntact(config.encryptionKey);
+    const deletion = { ...nameOf(checkedCopy(config)), ...mode, ...(encryptionKey && { encryptionKey }) };
     await noteEnding(
-      name.directory,
-      engineFor(name.directory).then((wasm) => deleteDatabase(platform, name, wasm)),
+      deletion.directory,
+      engineFor(deletion.directory).then((wasm) => deleteDatabase(platform, deletion, wasm)),
     );
   }
 

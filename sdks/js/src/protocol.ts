@@ -56,7 +56,7 @@ export interface Start {
   client: string;
   /** A client starts a new worker, with a new id, after a crash or a freeze. */
   worker: string;
-  /** `OpenOptions` as CBOR, or for a deletion a `DatabaseName`. */
+  /** `OpenOptions` as CBOR, or for a deletion its `DeletionOptions`. */
   options: Uint8Array;
   wasm: Uint8Array<ArrayBuffer> | WebAssembly.Module;
   /** The page ends a leading worker that shows another tab no progress for this long. */

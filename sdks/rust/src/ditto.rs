@@ -105,9 +105,14 @@ impl Ditto {
         self.parts.store.remove_copies();
     }
 
-    /// Deletes a closed database, **including its undelivered work**. It needs no key.
+    /// Deletes a closed database. It needs no key, and fails if it finds work that the server lacks.
     pub fn delete_store(config: &DittoConfig) -> Result<()> {
-        Client::of_process()?.call(c"database.delete", config.location()).map(drop)
+        Client::of_process()?.call(c"database.delete", config.location_with_key()).map(drop)
+    }
+
+    /// Deletes a closed database even with undelivered work, which is then lost.
+    pub fn discard_store(config: &DittoConfig) -> Result<()> {
+        Client::of_process()?.call(c"database.delete", config.location().with("discardsUndelivered", true)).map(drop)
     }
 
     /// Encrypts a closed database, or replaces the key that `config` has.

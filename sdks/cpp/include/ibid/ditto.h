@@ -27,8 +27,11 @@ public:
     /// Runs open() on another thread.
     static std::future<std::shared_ptr<Ditto>> open_async(DittoConfig config = DittoConfig::default_config());
 
-    /// Deletes a closed database, with its undelivered work. This needs no key.
+    /// Deletes a closed database. This needs no key. It fails if it finds work that the server lacks.
     static void delete_store(const DittoConfig &config);
+
+    /// Deletes a closed database even with undelivered work, which is then lost.
+    static void discard_store(const DittoConfig &config);
 
     /// Encrypts a closed database, or replaces its key. The configuration has the present key, if there is one.
     static void change_encryption_key(const DittoConfig &config, const std::vector<std::uint8_t> &new_key);

@@ -126,8 +126,13 @@ final class Ditto {
     _ => error,
   };
 
-  /// Deletes a closed database, if there is one. It needs no key.
-  static Future<void> deleteStore(DittoConfig config) => _sendToProcess('database.delete', config._location);
+  /// Deletes a closed database, if there is one. It needs no key, and fails if it finds work that the server lacks.
+  static Future<void> deleteStore(DittoConfig config) =>
+      _sendToProcess('database.delete', {...config._location, 'encryptionKey': config.encryptionKey});
+
+  /// Deletes a closed database even with undelivered work, which is then lost.
+  static Future<void> discardStore(DittoConfig config) =>
+      _sendToProcess('database.delete', {...config._location, 'discardsUndelivered': true});
 
   /// Encrypts a closed database with [newKey]. The configuration has its present key, if it has one.
   static Future<void> changeEncryptionKey(DittoConfig config, Uint8List newKey) => _sendToProcess(

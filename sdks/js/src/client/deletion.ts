@@ -1,13 +1,13 @@
 import { encode } from '../cbor.ts';
 import { randomId, type Start, VERSION } from '../protocol.ts';
-import type { DatabaseName } from '../worker/wasm.ts';
+import type { DeletionOptions } from '../worker/wasm.ts';
 import type { Platform } from './platform.ts';
 import { runTask } from './task.ts';
 
 /** Deletes a database in a worker of its own. */
-export function deleteDatabase(platform: Platform, name: DatabaseName, wasm: Start['wasm']): Promise<void> {
+export function deleteDatabase(platform: Platform, deletion: DeletionOptions, wasm: Start['wasm']): Promise<void> {
   const id = randomId();
-  const options = encode(name);
+  const options = encode(deletion);
   const start: Start = {
     task: 'delete',
     version: VERSION,

@@ -1,21 +1,20 @@
 import { decode } from '../cbor.ts';
 import { DittoError } from '../errors.ts';
 import { names, type Start, type ToPage } from '../protocol.ts';
-import type { HostFiles } from './files.ts';
 import { failureOf } from './leader.ts';
-import { type DatabaseName, loadEraser } from './wasm.ts';
+import { type DatabaseName, type Eraser, loadEraser } from './wasm.ts';
 
 /** A page may start to listen just after a notice. */
 const NOTICE_INTERVAL_MS = 500;
 const MAX_WAIT_MS = 20_000;
 
-type DeleteDisk = (name: DatabaseName, erase: (files: HostFiles) => void) => Promise<void>;
+type DeleteDisk = (name: DatabaseName, erase: Eraser) => Promise<void>;
 
 /** The task of a worker that deletes a database. Returns the outcome for its page. */
 export async function runDeletion(start: Start, deleteDisk: DeleteDisk): Promise<ToPage> {
   try {
     const name = decode<DatabaseName>(start.options);
-    await deleteDisk(name, await loadEraser(start.wasm, name.databaseID));
+    await deleteDisk(name, await loadEraser(start));
     return { type: 'closed' };
   } catch (thrown) {
     return { type: 'rejected', failure: failureOf(thrown) };

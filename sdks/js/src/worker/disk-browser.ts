@@ -4,6 +4,7 @@ import { watchDeletion } from './deletion-watch.ts';
 import { closeAll, type Disk, diskError, FILE_NAMES, type Handle, HostFiles, type Residence } from './files.ts';
 import { MemoryFile } from './memory-file.ts';
 import { allocating, type OpfsFile, PARENT } from './opfs.ts';
+import type { Eraser } from './wasm.ts';
 
 /** The browser releases the handles of a dead worker a moment after its Web Lock. */
 const RETRY_MS = 10;
@@ -47,7 +48,7 @@ export async function openDisk(root: FileSystemDirectoryHandle | undefined, dire
 export async function deleteDisk(
   root: FileSystemDirectoryHandle | undefined,
   directory: string,
-  erase: (files: HostFiles) => void,
+  erase: Eraser,
 ): Promise<void> {
   const handles: Handle[] = [];
   try {
@@ -56,7 +57,7 @@ export async function deleteDisk(
     if (!parent || !folder) return;
     // Files that cannot be opened can still be removed, unless a tab holds them.
     await openFiles(folder, handles).then(
-      () => erase(new HostFiles('opfs', directory, handles)),
+      () => erase({ files: new HostFiles('opfs', directory, handles), crypto: browserCrypto }),
       (error) => isHeld(error) && Promise.reject(error),
     );
     closeAll(handles);

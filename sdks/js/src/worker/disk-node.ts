@@ -7,6 +7,7 @@ import { NodeFile } from './file-node.ts';
 import { closeAll, type Disk, diskError, FILE_NAMES, HostFiles, type Residence } from './files.ts';
 import { ensureMarker, NEW_MARKER, rejectNewerFormat, rejectOtherSdk } from './format-node.ts';
 import { DirectoryLock, LOCK } from './lock-node.ts';
+import type { Eraser } from './wasm.ts';
 
 const PLACE = 'ibid_place-';
 
@@ -37,7 +38,7 @@ export async function openDisk(path: string): Promise<Disk> {
 }
 
 /** Leaves the files of the application alone, and removes the directory if it is empty then. Needs no free space. */
-export async function deleteDisk(path: string, erase: (files: HostFiles) => void): Promise<void> {
+export async function deleteDisk(path: string, erase: Eraser): Promise<void> {
   const handles: NodeFile[] = [];
   let lock: DirectoryLock | undefined;
   try {
@@ -48,7 +49,7 @@ export async function deleteDisk(path: string, erase: (files: HostFiles) => void
     rejectOtherSdk(path);
     discardExport(path);
     const files = tryToOpenFiles(path, lock, handles);
-    if (files) erase(files);
+    if (files) erase({ files, crypto: nodeCrypto });
     closeAll(handles);
     removeVolume(path);
     remove(path, MARKER);

@@ -14,6 +14,12 @@ export interface DatabaseName {
   directory: string;
 }
 
+export interface DeletionOptions extends DatabaseName {
+  /** Lets the engine look for undelivered work in an encrypted database. */
+  encryptionKey?: Uint8Array;
+  discardsUndelivered: boolean;
+}
+
 /** The options with which the engine is opened. It receives them as a CBOR struct. */
 export interface OpenOptions extends DatabaseName {
   callsVersion: number;
@@ -34,6 +40,7 @@ export interface ExportTarget {
 /** The exports of `io.ibid.web.js.Main`. */
 interface Exports {
   open(host: object, options: Uint8Array): Uint8Array | null;
+  requireDelivered(host: object, options: Uint8Array): Uint8Array | null;
   erase(files: HostFiles, databaseID: string): Uint8Array | null;
   exportFolder(host: object, target: ExportTarget, options: Uint8Array): Uint8Array | null;
   call(client: string, id: number, method: string, args: Uint8Array): void;
@@ -92,10 +99,16 @@ async function startEngine(start: Start, parts: HostParts): Promise<Engine> {
   }
 }
 
-/** Returns the first step of a deletion, which empties the files atomically, unless they hold another database. */
-export async function loadEraser(wasm: Start['wasm'], databaseID: string): Promise<(files: HostFiles) => void> {
-  const { erase } = await instantiate(wasm);
-  return (files) => throwIfFailed(erase(files, databaseID));
+/** The first step of a deletion, which empties the files atomically, unless they hold another database or undelivered work. */
+export type Eraser = (disk: Omit<Disk, 'close'>) => void;
+
+export async function loadEraser(start: Start): Promise<Eraser> {
+  const { databaseID, discardsUndelivered } = decode<DeletionOptions>(start.options);
+  const { erase, requireDelivered } = await instantiate(start.wasm);
+  return (disk) => {
+    if (!discardsUndelivered) throwIfFailed(requireDelivered({ loop: createLoop(), ...disk }, start.options));
+    throwIfFailed(erase(disk.files, databaseID));
+  };
 }
 
 /** Writes a closed database in the layout of the native library. */

@@ -61,8 +61,14 @@ class Ditto(SnakeCaseProperties):
 
     @staticmethod
     def delete_store(config: DittoConfig) -> Pending[None]:
-        """Deletes a closed database with its undelivered work, if there is one. It needs no key."""
-        return process().send("database.delete", ignore, **checked(config)._location())
+        """Deletes a closed database, if there is one. It needs no key, and fails if it finds undelivered work."""
+        key = checked(config).encryption_key
+        return process().send("database.delete", ignore, **config._location(), encryptionKey=key)
+
+    @staticmethod
+    def discard_store(config: DittoConfig) -> Pending[None]:
+        """Deletes a closed database even with undelivered work, which is then lost."""
+        return process().send("database.delete", ignore, **checked(config)._location(), discardsUndelivered=True)
 
     @staticmethod
     def change_encryption_key(config: DittoConfig, new_key: bytes) -> Pending[None]:

@@ -93,9 +93,16 @@ public final class Ditto: Sendable {
         client.close()
     }
 
-    /// Deletes a closed database, if there is one.
+    /// Deletes a closed database, if there is one. It fails if it finds work that the server lacks.
     public static func deleteStore(config: DittoConfig) async throws {
-        try await Client.process.send("database.delete", config.location)
+        let key: Fields = ["encryptionKey": config.encryptionKey]
+        try await Client.process.send("database.delete", key.merging(config.location) { first, _ in first })
+    }
+
+    /// Deletes a closed database even with undelivered work, which is then lost.
+    public static func discardStore(config: DittoConfig) async throws {
+        let flag: Fields = ["discardsUndelivered": true]
+        try await Client.process.send("database.delete", flag.merging(config.location) { first, _ in first })
     }
 
     /// Encrypts a closed database, or replaces the key that `config` has. After an interruption, call it again.

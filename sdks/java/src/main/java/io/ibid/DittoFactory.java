@@ -1,5 +1,6 @@
 package io.ibid;
 
+import java.util.function.BiConsumer;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.settings.Parameters;
@@ -69,23 +70,31 @@ public final class DittoFactory {
     }
 
     /**
-     * Deletes the local database that {@link #create} would open: its documents, including unsynced changes, its
-     * attachments, logs, logins and device key. It needs no encryption key and no free space, and also deletes a
-     * database that cannot be opened. Other peers keep their copies. Files of the application in the same directory
+     * Deletes the local database that {@link #create} would open: its documents, attachments, logs, logins and device key. It needs no encryption key and no free space, and also deletes a
+     * database that cannot be read. Other peers keep their copies. Files of the application in the same directory
      * stay; an empty directory is removed. Does nothing if there is no such database. If a crash interrupts the
      * deletion, the next open or deletion completes it.
      *
-     * @throws DittoException {@code store/persistence-directory-locked} while the database is open,
+     * @throws DittoException {@code store/backend} if the database has work that its server lacks,
+     *     {@code store/persistence-directory-locked} while the database is open,
      *     {@code store/backend} if the directory holds another database or cannot be changed, {@code store/format} if
      *     it holds the store of another SDK
      */
     public static void deleteStore(DittoConfig config) {
+        delete(config, (directory, options) -> DatabaseDeletion.deleteIfDelivered(directory, options.databaseId(), options.encryptionKey()));
+    }
+
+    /** Works like {@link #deleteStore(DittoConfig)}, but also deletes a database with undelivered work, which is then lost. */
+    public static void discardStore(DittoConfig config) {
+        delete(config, (directory, options) -> DatabaseDeletion.delete(directory, options.databaseId()));
+    }
+
+    private static void delete(DittoConfig config, BiConsumer<Path, DatabaseOptions> deletion) {
         LibraryVersions.requireSlf4j();
         Objects.requireNonNull(config, "config");
         try {
             DatabaseOptions options = options(config);
-            MainThread.runOff(
-                    () -> DatabaseDeletion.delete(Objects.requireNonNull(options.directory()), options.databaseId()));
+            MainThread.runOff(() -> deletion.accept(Objects.requireNonNull(options.directory()), options));
         } catch (IbidException e) {
             throw DittoException.of(e);
         }

@@ -3,6 +3,10 @@ package io.ibid.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.jspecify.annotations.Nullable;
+import io.ibid.testkit.FreePort;
+import io.ibid.DittoEncryptionKey;
+import io.ibid.DittoConfig;
 import io.ibid.Ditto;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
@@ -29,6 +33,51 @@ class DeleteStoreAcceptanceTest extends OneInstance {
 
     private static String key(Ditto ditto) {
         return ditto.getPresence().getGraph().getLocalPeer().getPeerKey();
+    }
+
+    /** Writes a document in a database whose server it has never reached. */
+    private DittoConfig.Builder withOfflineWork(@Nullable DittoEncryptionKey key) {
+        DittoConfig.Builder config = new DittoConfig.Builder("shop")
+                .persistenceDirectory(directory.resolve("offline"))
+                .serverConnect("http://127.0.0.1:" + FreePort.choose())
+                .encryptionKey(key);
+        try (Ditto offline = DittoFactory.create(config.build())) {
+            Peers.insert(offline, "cars", Map.of("_id", "c2"));
+        }
+        return config;
+    }
+
+    @Test
+    void undelivered_work_is_deleted_only_on_request() {
+        DittoConfig config = withOfflineWork(null).build();
+        assertThatThrownBy(() -> DittoFactory.deleteStore("shop", directory.resolve("offline")))
+                .isInstanceOfSatisfying(DittoException.class, e -> assertThat(e.getCode()).isEqualTo("store/backend"))
+                .hasMessageContaining("\"c2\" in cars");
+        try (Ditto kept = DittoFactory.create(config)) {
+            assertThat(Peers.count(kept, "cars")).isOne();
+        }
+        DittoFactory.discardStore(config);
+        assertThat(directory.resolve("offline")).doesNotExist();
+    }
+
+    @Test
+    void encrypted_work_is_found_only_with_its_key() {
+        DittoConfig.Builder config = withOfflineWork(DittoEncryptionKey.raw(new byte[32]));
+        assertThatThrownBy(() -> DittoFactory.deleteStore(config.build())).hasMessageContaining("the server lacks");
+        DittoFactory.deleteStore(config.encryptionKey(null).build());
+        assertThat(directory.resolve("offline")).doesNotExist();
+    }
+
+    @Test
+    void a_damaged_store_is_deleted_with_its_work() throws IOException {
+        DittoConfig config = withOfflineWork(null).build();
+        try (Stream<Path> files = Files.list(directory.resolve("offline/ditto_store"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Files.writeString(file, "damaged");
+            }
+        }
+        DittoFactory.deleteStore(config);
+        assertThat(directory.resolve("offline")).doesNotExist();
     }
 
     @Test

@@ -94,7 +94,7 @@ final class TempDatabaseExtension implements BeforeAllCallback, BeforeEachCallba
                 .systemParameter("schema", schema(options, context))
                 .persistenceDirectory(directory)
                 .build();
-        afterwards(context, () -> DittoFactory.deleteStore(config));
+        afterwards(context, () -> DittoFactory.discardStore(config));
         Ditto ditto = DittoFactory.create(config);
         afterwards(context, ditto);
         ditto.setTransportConfig(new DittoTransportConfig());

@@ -38,10 +38,19 @@ object DittoFactory {
         }
     }
 
-    /** Deletes a closed database from this device, with its undelivered work. Does nothing if there is none. */
+    /** Deletes a closed database from this device, if there is one. It fails if it finds work that the server lacks. */
     @JvmOverloads
     fun deleteStore(databaseId: String, persistenceDirectory: String? = null): Unit = offMainThread {
         io.ibid.DittoFactory.deleteStore(prepare(DittoConfig(databaseId, persistenceDirectory = persistenceDirectory)))
+    }
+
+    /** Like the other [deleteStore]. The key in [config] lets it look for undelivered work in an encrypted database. */
+    fun deleteStore(config: DittoConfig): Unit = offMainThread { io.ibid.DittoFactory.deleteStore(prepare(config)) }
+
+    /** Deletes a closed database even with undelivered work, which is then lost. */
+    @JvmOverloads
+    fun discardStore(databaseId: String, persistenceDirectory: String? = null): Unit = offMainThread {
+        io.ibid.DittoFactory.discardStore(prepare(DittoConfig(databaseId, persistenceDirectory = persistenceDirectory)))
     }
 
     /** Encrypts a closed database, or rotates its key. [config] has the present key, if there is one. */

@@ -1,5 +1,6 @@
 package io.ibid.core.store;
 
+import org.jspecify.annotations.Nullable;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Randomness;
@@ -58,6 +59,15 @@ record Opening(Names names, Image image, long lease, boolean hasNewMarker) {
             storage.sync();
         }
         return read(storage, writesMarker);
+    }
+
+    /** Reads a store, and writes only to complete an interrupted change. Returns null if the storage is empty. */
+    static @Nullable Opening peek(Storage storage) {
+        if (isNew(storage)) {
+            return null;
+        }
+        Parts.recover(storage);
+        return read(storage, false);
     }
 
     /** Writes the batch durably, together with a new location marker, which invalidates all older markers. */

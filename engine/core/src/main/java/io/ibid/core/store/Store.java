@@ -424,6 +424,25 @@ public final class Store implements AutoCloseable {
         Parts.recover(storage);
     }
 
+    /**
+     * Returns the state of a closed store, without claiming it as {@link #open} does. The caller closes the state.
+     *
+     * @return null if the storage is empty
+     * @throws IbidException {@code store/format} or {@code store/corrupt}, as {@link #open} does
+     */
+    public static @Nullable Published peek(Storage storage) {
+        Opening opening = Opening.peek(storage);
+        MemoryAccounts memory = MemoryAccounts.ofHeap(Long.MAX_VALUE);
+        return opening == null
+                ? null
+                : new Published(
+                        opening.image(),
+                        new SystemRows(),
+                        new TombstoneIndex(memory.of(MemoryUse.TOMBSTONE_INDEX)),
+                        new SyncReads(),
+                        new TombstoneRunCache(memory.of(MemoryUse.TOMBSTONE_RUNS)));
+    }
+
     /** Releases the store's own snapshots. Readers must close theirs. Idempotent. */
     @Override
     public void close() {

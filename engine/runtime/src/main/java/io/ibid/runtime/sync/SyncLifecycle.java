@@ -1,5 +1,6 @@
 package io.ibid.runtime.sync;
 
+import io.ibid.core.store.read.Published;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
@@ -67,6 +68,11 @@ public final class SyncLifecycle {
         this.status = new Watched<>(loop, () -> new Status(isActive(), problem));
         if (server != null) {
             database.sync().deliveries().expectServer();
+            loop.execute(() -> {
+                try (Published now = database.published()) {
+                    database.sync().deliveries().rememberServer(now.image().snapshot());
+                }
+            });
         }
         host.reportTo(conditions);
         loop.execute(() -> database.sync().status().whenRefreshed(conditions.current()::mayHaveChanged));

@@ -73,9 +73,16 @@ public final class ProcessCalls {
     private void delete(Call request) {
         OpenOptions options = new OpenOptions(request.arguments());
         Path directory = Folders.of(options);
+        boolean discards = request.flag("discardsUndelivered");
+        byte[] keyBytes = options.encryptionKey();
+        EncryptionKey key = keyBytes == null ? null : new EncryptionKey(JcaProvider.INSTANCE, keyBytes);
         runOffLoop(request, () -> {
             awaitClosed.accept(directory);
-            DatabaseDeletion.delete(directory, options.databaseId());
+            if (discards) {
+                DatabaseDeletion.delete(directory, options.databaseId());
+            } else {
+                DatabaseDeletion.deleteIfDelivered(directory, options.databaseId(), key);
+            }
         });
     }
 

@@ -29,7 +29,7 @@ public final class DatabaseFolder implements AutoCloseable {
 
     static final String LOGINS = "logins";
 
-    private static final long MEMTABLE_BYTES = 4 << 20;
+    static final long MEMTABLE_BYTES = 4 << 20;
 
     private final HostFiles files;
     private final VolumeSpace space;

@@ -64,6 +64,10 @@ final class FolderKeys {
         }
     }
 
+    static boolean isEncrypted(Volume volume) throws IOException {
+        return new Copies(volume, KeyCopies.FILES.get(0)).exist();
+    }
+
     /** Throws if the volume holds another database. A lost id passes, because the store checks its own copy. */
     static void requireId(Volume volume, String databaseId) throws IOException {
         Copies copies = new Copies(volume, ID);

@@ -1,5 +1,14 @@
 package io.ibid.web.disk;
 
+import io.ibid.core.memory.MemoryAccount;
+import io.ibid.core.storage.sorted.StoreOptions;
+import io.ibid.core.storage.sorted.SortedStorage;
+import io.ibid.runtime.EngineHost;
+import io.ibid.core.memory.MemoryBudget;
+import io.ibid.web.engine.Loop;
+import io.ibid.core.storage.Storage;
+import org.jspecify.annotations.Nullable;
+import io.ibid.core.database.DeletionGuard;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -14,6 +23,27 @@ public final class VolumeDeletion {
     private static final Logger LOG = Logs.of(VolumeDeletion.class);
 
     private VolumeDeletion() {}
+
+    /** Fails as {@link DeletionGuard} decides. The key lets the guard read an encrypted store. */
+    public static void requireDelivered(HostFiles files, HostCrypto crypto, String databaseId, byte @Nullable [] key, Loop loop) {
+        DeletionGuard.requireDelivered(() -> openStore(files, crypto, databaseId, key, loop), loop, files.path());
+    }
+
+    private static Storage openStore(HostFiles files, HostCrypto crypto, String databaseId, byte @Nullable [] key, Loop loop) {
+        try {
+            Volume volume = new Volume(files, () -> {});
+            if (!volume.damage().isEmpty() || volume.names(VolumeStore.PREFIX).isEmpty()) {
+                throw new IbidException(ErrorCode.STORE_CORRUPT, "its store is damaged or missing");
+            }
+            FolderKeys keys = new FolderKeys(volume, crypto, databaseId, FolderKeys.isEncrypted(volume) ? key : null);
+            MemoryAccount memory = new MemoryBudget(EngineHost.ASSUMED_HEAP_BYTES).newStoreAccount();
+            return SortedStorage.open(
+                    new VolumeFolder(volume, VolumeStore.PREFIX),
+                    new StoreOptions(keys.cipher.forStore(), loop::after, DatabaseFolder.MEMTABLE_BYTES, memory, LOG::warn));
+        } catch (IOException e) {
+            throw Failures.atOpening(files.path(), e);
+        }
+    }
 
     /**
      * Empties the volume in one commit, which needs no key and no free space. Files that cannot be read or written stay

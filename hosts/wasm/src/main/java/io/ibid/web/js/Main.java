@@ -52,6 +52,23 @@ public final class Main {
         }
     }
 
+    /** Fails if a closed database has work that its server lacks. The result is as for {@link #open}. */
+    @JSExport
+    public static @Nullable Uint8Array requireDelivered(Host host, Uint8Array optionsCbor) {
+        Loop loop = LoopBinding.start(host.getLoop());
+        try {
+            Logs.install(new EngineLog());
+            OpenOptions options = new OpenOptions(Calls.decode(JsBytes.toJava(optionsCbor)));
+            VolumeDeletion.requireDelivered(
+                    new JsFiles(host.getFiles()), new JsCrypto(host.getCrypto()), options.databaseId(), options.encryptionKey(), loop);
+            return null;
+        } catch (RuntimeException | Error e) {
+            return JsBytes.toJs(Cbor.encode(Calls.describe(e)));
+        } finally {
+            loop.close();
+        }
+    }
+
     /** Empties a closed database. The result is as for {@link #open}. */
     @JSExport
     public static @Nullable Uint8Array erase(JsFiles.Host files, String databaseId) {

@@ -4,6 +4,7 @@ import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.DittoFactory;
 import java.util.stream.IntStream;
 import io.ibid.Ditto;
 import io.ibid.DittoAttachment;
@@ -123,6 +124,26 @@ final class RefusalsTest {
 
         Wait.until(() -> run(REFUSED), "[{kind:change}]"::equals);
         assertThat(run(FIELDS)).isEqualTo("[{fields:{done:true,note:first}}]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UPDATE jobs SET done = true WHERE _id = 1", "DELETE FROM jobs WHERE _id = 1"})
+    void a_database_is_deleted_only_once_its_work_is_delivered(String change) {
+        app.sync.stop();
+        run(change);
+        run("EVICT FROM jobs WHERE true");
+        app.close();
+        assertThatThrownBy(() -> DittoFactory.deleteStore(app.getConfig())).hasMessageContaining("such as document 1 in jobs");
+
+        app = ShopFixture.till(folder, ShopFixture.url(server));
+        logIn("ann", "true", "_id == 1");
+        run("ALTER SYSTEM SET user_collection_sync_scopes = {'drafts': 'LocalPeerOnly'}");
+        run("INSERT INTO drafts DOCUMENTS ({'_id': 1})");
+        app.sync.start();
+        Wait.until(() -> run("SELECT kind FROM system:undelivered"), "[]"::equals);
+        app.close();
+        DittoFactory.deleteStore(app.getConfig());
+        assertThat(folder.resolve(ShopFixture.TILL)).doesNotExist();
     }
 
     @Test

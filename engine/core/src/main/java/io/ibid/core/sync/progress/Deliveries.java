@@ -1,5 +1,6 @@
 package io.ibid.core.sync.progress;
 
+import io.ibid.core.store.image.LoginTable;
 import java.util.TreeSet;
 import java.util.ArrayList;
 import io.ibid.core.crdt.Delta;
@@ -66,6 +67,9 @@ public final class Deliveries implements DeliveryStatus {
 
     /** The namespace of the local state that names the collections which {@link #savedScopes} has ever had. */
     private static final String EVER_WITHHELD = "ever withheld from servers";
+
+    /** The local state that says that the app has opened the store with a server, which it may never have reached. */
+    private static final String HAS_SERVER = "has a server";
 
     private final boolean isServer;
     private final SetAsideIndex setAside;
@@ -173,6 +177,33 @@ public final class Deliveries implements DeliveryStatus {
     /** Notes that this store has a server, even if it has not reached that server yet. Any thread. */
     public void expectServer() {
         expect(Destination.SERVER);
+    }
+
+    /** Stores that the app has a server, for {@link #ofClosedDevice}. If that fails, the next opening tries again. */
+    public void rememberServer(Snapshot snapshot) {
+        if (LocalStateTable.get(snapshot, NAMESPACE, HAS_SERVER) == null) {
+            List<SidePut> puts = List.of(LocalStateTable.put(NAMESPACE, HAS_SERVER, Value.TRUE));
+            writer.submit(head -> head.localState(puts), decided -> {
+                if (decided instanceof Decided.Failed(Throwable cause)) {
+                    log.debug("Storing that the device has a server failed: {}", cause.getMessage());
+                }
+            });
+        }
+    }
+
+    /** Returns what a closed device has delivered, as far as its store tells. */
+    public static DeliveryStatus ofClosedDevice(Published stored, Clock clock) {
+        SetAsideIndex setAside = new SetAsideIndex();
+        stored.acknowledgements().forEach(row -> setAside.put(PeerKey.of(row.peerKey()), SetAside.load(row, stored)));
+        Writer none = (decision, done) -> {
+            throw new AssertionError("a closed store is not written");
+        };
+        Deliveries deliveries = new Deliveries(false, clock, none, stored, setAside);
+        deliveries.scopes = Objects.requireNonNullElse(deliveries.savedScopes, deliveries.scopes);
+        if (LocalStateTable.get(stored.image().snapshot(), NAMESPACE, HAS_SERVER) != null || LoginTable.present(stored.image()) != null) {
+            deliveries.expectServer();
+        }
+        return deliveries;
     }
 
     /**

@@ -1,5 +1,11 @@
 package io.ibid.peer.runtime.folder;
 
+import io.ibid.peer.engine.Profile;
+import io.ibid.peer.runtime.thread.SystemClock;
+import io.ibid.runtime.encryption.EncryptionKey;
+import io.ibid.peer.platform.SharedThreads;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.database.DeletionGuard;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableDirectory;
@@ -30,6 +36,33 @@ public final class DatabaseDeletion {
      *     {@code store/backend} for the directory of another database, {@code store/format} for that of another SDK
      */
     public static void delete(Path directory, String databaseId) {
+        delete(directory, databaseId, () -> {});
+    }
+
+    /**
+     * Works like {@link #delete}, but fails as {@link DeletionGuard} decides.
+     *
+     * @param key lets the guard read an encrypted store
+     */
+    public static void deleteIfDelivered(Path directory, String databaseId, @Nullable EncryptionKey key) {
+        delete(directory, databaseId, () -> {
+            StoreKind kind = MarkerRepair.kindOfStore(directory);
+            if (kind != null && kind.isAvailable()) {
+                try (SharedThreads.Lease threads = SharedThreads.acquire()) {
+                    DeletionGuard.requireDelivered(() -> openStore(directory, kind, key), new SystemClock(), directory.toString());
+                }
+            }
+        });
+    }
+
+    private static Storage openStore(Path directory, StoreKind kind, @Nullable EncryptionKey key) {
+        boolean isEncrypted = DataKeyFile.exists(directory);
+        DataCipher cipher = DataKeyFile.open(directory, isEncrypted, isEncrypted ? key : null);
+        return DatabaseDirectory.openStore(directory, kind.engine(cipher), Profile.SMALL);
+    }
+
+    /** @param guard runs under the directory's lock, and prevents the deletion by throwing */
+    private static void delete(Path directory, String databaseId, Runnable guard) {
         if (!FormatMarker.hasDatabase(directory)
                 && !FormatMarker.isDeleting(directory)
                 && !MarkerRepair.isIbids(directory)) {
@@ -38,6 +71,7 @@ public final class DatabaseDeletion {
         try (DirectoryLock lock = DirectoryLock.acquire(directory)) {
             if (!FormatMarker.isDeleting(directory)) {
                 requireOwner(directory, databaseId);
+                guard.run();
                 FormatMarker.markDeleting(directory);
             }
             completeIfBegun(directory);

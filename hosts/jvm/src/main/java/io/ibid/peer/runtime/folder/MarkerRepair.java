@@ -72,7 +72,7 @@ final class MarkerRepair {
     }
 
     /** Returns the kind of store that the files indicate; null if they indicate neither kind, or both. */
-    private static @Nullable StoreKind kindOfStore(Path folder) {
+    static @Nullable StoreKind kindOfStore(Path folder) {
         List<String> names = names(folder.resolve(DatabaseDirectory.STORE));
         boolean isSorted = names.stream().anyMatch(name -> name.matches("manifest-[ab]|[0-9-]+\\.table"));
         boolean isRocks = names.stream().anyMatch(name -> name.matches("ibid_manifest|CURRENT|[0-9]+\\.sst"));
