@@ -7,7 +7,7 @@ import type { TakeoverHandler } from './client/takeover.ts';
 import { checkedCopy, DittoConfig } from './config.ts';
 import type { Connection } from './connection.ts';
 import { describeMachine } from './device.ts';
-import { keyBytes } from './encryption-key.ts';
+import { bytesIfIntact, keyBytes } from './encryption-key.ts';
 import { forwardEngineLog } from './engine-log.ts';
 import { DittoError, messageOf } from './errors.ts';
 import { loadEngine, platform, requireSupport } from './init.ts';
@@ -90,8 +90,9 @@ export class Ditto {
 
   static async #delete(config: DittoConfig, mode: { discardsUndelivered: boolean }): Promise<void> {
     requireSupport();
-    const encryptionKey = config?.encryptionKey && bytesIfIntact(config.encryptionKey);
-    const deletion = { ...nameOf(checkedCopy(config)), ...mode, ...(encryptionKey && { encryptionKey }) };
+    const checked = checkedCopy(config);
+    const encryptionKey = checked.encryptionKey && bytesIfIntact(checked.encryptionKey);
+    const deletion = { ...nameOf(checked), ...mode, ...(encryptionKey && { encryptionKey }) };
     await noteEnding(
       deletion.directory,
       engineFor(deletion.directory).then((wasm) => deleteDatabase(platform, deletion, wasm)),

@@ -40,10 +40,15 @@ export class DittoEncryptionKey {
   }
 }
 
+/** @internal Returns undefined for a destroyed key. */
+export function bytesIfIntact(key: DittoEncryptionKey): Uint8Array | undefined {
+  return secrets.get(key)?.slice();
+}
+
 /** @internal */
 export function keyBytes(key: DittoEncryptionKey): Uint8Array {
-  const bytes = secrets.get(key);
-  if (bytes) return bytes.slice();
+  const bytes = bytesIfIntact(key);
+  if (bytes) return bytes;
   throw new DittoError(
     'validation/invalid',
     'the encryptionKey was destroyed, or was not made by DittoEncryptionKey.raw',

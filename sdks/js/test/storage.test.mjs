@@ -64,6 +64,26 @@ for (const name of runtimes) {
       assert.deepEqual(requests, [0, 1]);
     });
 
+    await t.test('only discardStore deletes work that the server lacks', async () => {
+      const outcome = await tab.run(async ({ Ditto, DittoConfig, DittoEncryptionKey }) => {
+        const config = new DittoConfig('shop', { mode: 'server', url: 'http://127.0.0.1:1' }, 'offline');
+        config.encryptionKey = DittoEncryptionKey.raw(new Uint8Array(32));
+        const execute = async (query) => {
+          const offline = await Ditto.open(config);
+          const { items } = await offline.store.execute(query).finally(() => offline.close());
+          return items.length;
+        };
+        await execute("INSERT INTO notes DOCUMENTS ({'_id': 1})");
+        const code = await Ditto.deleteStore(config).catch((error) => error.code);
+        const kept = await execute('SELECT * FROM notes');
+        await Ditto.discardStore(config);
+        const left = await execute('SELECT * FROM notes');
+        await Ditto.deleteStore(config);
+        return [code, kept, left];
+      });
+      assert.deepEqual(outcome, ['store/backend', 1, 0]);
+    });
+
     await t.test('deleteStore needs no key, and deletes no other database', async () => {
       const directory = 'fixture';
       await assert.rejects(tab.run(deleteStore, { directory, id: 'other' }), /holds the database "shop", not "other"/);

@@ -35,11 +35,11 @@ class DeleteStoreAcceptanceTest extends OneInstance {
         return ditto.getPresence().getGraph().getLocalPeer().getPeerKey();
     }
 
-    /** Writes a document in a database whose server it has never reached. */
+    /** Writes a document in a database that has a server, and never starts sync. */
     private DittoConfig.Builder withOfflineWork(@Nullable DittoEncryptionKey key) {
         DittoConfig.Builder config = new DittoConfig.Builder("shop")
                 .persistenceDirectory(directory.resolve("offline"))
-                .serverConnect("http://127.0.0.1:" + FreePort.choose())
+                .serverConnect("http://127.0.0.1:1")
                 .encryptionKey(key);
         try (Ditto offline = DittoFactory.create(config.build())) {
             Peers.insert(offline, "cars", Map.of("_id", "c2"));

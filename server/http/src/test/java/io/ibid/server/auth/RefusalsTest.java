@@ -105,6 +105,8 @@ final class RefusalsTest {
         assertThat(run("SELECT _id FROM jobs j WHERE NOT EXISTS (SELECT 1 FROM system:undelivered u"
                         + " WHERE u.collection = 'jobs' AND u.document_id = j._id)"))
                 .isEqualTo("[{_id:2}]");
+        assertThat(run("SELECT COUNT(*) AS n FROM inbox i JOIN system:undelivered u ON u.document_id = i._id AND u.collection = 'inbox'"))
+                .isEqualTo("[{n:20001}]");
         run("DELETE FROM system:undelivered WHERE true");
         assertThat(run(FIELDS)).isEqualTo("[]");
     }

@@ -1,5 +1,6 @@
 package io.ibid.core.query.cursor;
 
+import io.ibid.core.query.plan.FieldTest;
 import io.ibid.core.query.access.FieldUse;
 import java.util.RandomAccess;
 import java.util.Objects;
@@ -224,17 +225,21 @@ public final class Cursors {
     private Cursor systemScan(Plan.SystemScan scan) {
         // Strict mode would hide the ids and values that are objects, without which work cannot be saved or given up.
         Typing typing = scan.term().isUndelivered() ? Typing.FLEXIBLE : scan.term().typing();
-        return new IteratorCursor(systemRows(scan.term()).iterator(), typing, scope, scan.index());
+        List<Value.Struct> rows = systemRows(scan.term());
+        FieldTest key = scan.key();
+        if (key != null && rows instanceof RereadRows reread && !rows.isEmpty()) {
+            rows = reread.candidates(key.path(), key.operands().getFirst().evaluate(scope));
+        }
+        return new IteratorCursor(rows.iterator(), typing, scope, scan.index());
     }
 
     private Cursor withOwnFields(Cursor rows, Plan.SystemScan scan) {
         return ownFields == null || !scan.term().isUndelivered() ? rows : new OwnFieldsCursor(rows, ownFields, scope, scan.index());
     }
 
-    /** A collection may build each row when it is read. The rows are kept from the second scan on. */
     private List<Value.Struct> systemRows(Term term) {
         List<Value.Struct> known = systemRows.get(term.collection());
-        List<Value.Struct> rows = known == null ? readSystemRows(term) : known instanceof RandomAccess ? known : new ArrayList<>(known);
+        List<Value.Struct> rows = known == null ? readSystemRows(term) : known instanceof RereadRows ? known : new RereadRows(known);
         systemRows.put(term.collection(), rows);
         return rows;
     }

@@ -36,8 +36,16 @@ public sealed interface Plan {
         }
     }
 
-    /** All rows of a system collection. */
-    record SystemScan(Term term, int index) implements Plan {}
+    /**
+     * The rows of a system collection.
+     *
+     * @param key an equality that a filter above this scan tests, so that the scan may skip other rows; or null
+     */
+    record SystemScan(Term term, int index, @Nullable FieldTest key) implements Plan {
+        public SystemScan(Term term, int index) {
+            this(term, index, null);
+        }
+    }
 
     /** The documents with the given ids. */
     record IdScan(Term term, int index, Ids ids) implements Plan {}

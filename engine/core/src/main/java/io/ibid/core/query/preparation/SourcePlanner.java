@@ -53,7 +53,22 @@ final class SourcePlanner {
             FieldUse use = settled && !term.system() ? FieldUse.WHOLE : FieldUse.of(index, List.of(part));
             asked.add(new Access.Condition(compiled(part), restriction, use, restriction.share()));
         }
-        return new Access(term, index, scan(term, index, ids), ids != null, asked, directives);
+        Plan base = term.isUndelivered() && ids == null
+                ? new Plan.SystemScan(term, index, documentKey(parts, restrictions))
+                : scan(term, index, ids);
+        return new Access(term, index, base, ids != null, asked, directives);
+    }
+
+    /** Returns the condition by which a join or a subquery finds a document's rows of undelivered work, or null. */
+    private static @Nullable FieldTest documentKey(List<Expression> conditions, Restrictions restrictions) {
+        for (Expression condition : conditions) {
+            if (restrictions.of(condition) instanceof Restriction.Test(FieldTest test)
+                    && test.kind() == FieldTest.Kind.EQUAL
+                    && test.path().key(0).equals("document_id")) {
+                return test;
+            }
+        }
+        return null;
     }
 
     /** Returns the order of the first term's rows if it is by a rank that an index can compute, and otherwise null. */
