@@ -157,13 +157,17 @@ final class ShopApp {
         return failure == null ? "" : failure.toString();
     }
 
-    /** Starts to wait for each of the commits that is new, and lists those whose wait has ended. */
+    /** Starts to wait for each of the commits that is new, and lists those whose wait has completed. A failed wait is repeated. */
     private void listSynced(JsonNode commits, ArrayNode synced) {
         for (JsonNode commit : commits) {
             CompletableFuture<Void> sync = syncs.computeIfAbsent(
                     commit.asLong(),
                     id -> ditto.getSync().whenSyncedToServer(id).toCompletableFuture());
-            if (sync.isDone()) {
+            if (sync.isCompletedExceptionally()
+                    && sync.exceptionNow() instanceof DittoException failure
+                    && failure.getCode().equals("store/backend")) {
+                syncs.remove(commit.asLong());
+            } else if (sync.isDone()) {
                 sync.join();
                 synced.add(commit);
             }
