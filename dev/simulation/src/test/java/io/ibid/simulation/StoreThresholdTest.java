@@ -196,8 +196,8 @@ class StoreThresholdTest {
                     .satisfiesExactly(
                             first -> assertThat(first).contains("many commits"),
                             second -> assertThat(second).contains("many commits"),
-                            third -> assertThat(third).contains("\"c\" in cars"),
-                            fourth -> assertThat(fourth).contains("\"d\" in cars"));
+                            third -> assertThat(third).contains("document c in cars"),
+                            fourth -> assertThat(fourth).contains("document d in cars"));
         }
     }
 

@@ -254,8 +254,8 @@ class UndeliveredWorkTest {
         if (!how.equals("hidden")) { // a hidden copy does not know the first commit of its changes
             assertThat(outcome(before)).isEqualTo(new Outcome.Arrived());
         }
-        assertFails(refused, "\"b/1\" in photos is refused");
-        assertFails(later, "\"b/1\" in photos is refused");
+        assertFails(refused, "b/1 in photos is refused");
+        assertFails(later, "b/1 in photos is refused");
     }
 
     @Test
@@ -295,7 +295,7 @@ class UndeliveredWorkTest {
         long givenUp = Lab.head(till);
         sync();
 
-        assertFails(overwritten, "given up its undelivered work on document \"a/1\"");
+        assertFails(overwritten, "given up its undelivered work on document a/1");
         assertFails(last, "given up");
         assertThat(List.of(outcome(between), outcome(givenUp))).containsOnly(new Outcome.Arrived());
         till.die(true);

@@ -52,7 +52,7 @@ class DeleteStoreAcceptanceTest extends OneInstance {
         DittoConfig config = withOfflineWork(null).build();
         assertThatThrownBy(() -> DittoFactory.deleteStore("shop", directory.resolve("offline")))
                 .isInstanceOfSatisfying(DittoException.class, e -> assertThat(e.getCode()).isEqualTo("store/backend"))
-                .hasMessageContaining("\"c2\" in cars");
+                .hasMessageContaining("c2 in cars");
         try (Ditto kept = DittoFactory.create(config)) {
             assertThat(Peers.count(kept, "cars")).isOne();
         }

@@ -171,7 +171,7 @@ final class ChecklistsTest {
 
         ann.await(UNDELIVERED + " WHERE reason = 'permissionDenied'", "[{kind:change}]");
         assertThat(ann.run("SELECT object_keys(fields.items) AS ids, object_keys(fields.items.c) AS parts, removed FROM system:undelivered"))
-                .isEqualTo("[{ids:[c],parts:[moved],removed:[[items,b,at],[items,b,value,text]]}]");
+                .isEqualTo("[{ids:[c],parts:[moved],removed:[[items,b,at],[items,b,value,_id],[items,b,value,text]]}]");
     }
 
     @Test

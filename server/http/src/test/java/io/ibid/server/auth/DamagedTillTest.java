@@ -131,7 +131,7 @@ final class DamagedTillTest {
         sync();
         assertThat(rows(till, "SELECT _id FROM orders WHERE state != 'open' OR _id = 10"))
                 .containsExactly("{\"_id\":11}");
-        assertThatThrownBy(till.sync.whenSyncedToServer(paid).toCompletableFuture()::join)
+        assertThatThrownBy(till.getSync().whenSyncedToServer(paid).toCompletableFuture()::join)
                 .hasMessageContaining("damage may have destroyed undelivered work, such as document");
     }
 

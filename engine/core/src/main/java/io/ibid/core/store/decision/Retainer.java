@@ -95,9 +95,10 @@ final class Retainer {
     /** Returns the copy to retain as {@link #copyOf} does, whether or not the document is delivered. */
     Document retain(Pending pending, Record record) {
         Record earlier = earlierCopy(pending);
-        Document copy = record.document();
+        Document copy = earlier == null ? record.document() : earlier.document();
         if (earlier != null) {
-            copy.mergeStored(earlier.document()); // an event's commit tells which user has written it
+            // Each event keeps its first commit, which tells which user has written it, and whether it is delivered.
+            copy.mergeStored(record.document());
         } else if (stored.count() + added < retention.documentsMax()) {
             added++;
         } else {
