@@ -61,7 +61,7 @@ public final class ChangeHistory {
                 return true;
             }
         }
-        return commit <= from;
+        return commit <= from || size == 0; // only the first commit of this process sets the start
     }
 
     /**
