@@ -1,6 +1,5 @@
 package io.ibid;
 
-import java.util.function.BiConsumer;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.settings.Parameters;
@@ -26,6 +25,7 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Opens and deletes databases. */
@@ -81,7 +81,10 @@ public final class DittoFactory {
      *     it holds the store of another SDK
      */
     public static void deleteStore(DittoConfig config) {
-        delete(config, (directory, options) -> DatabaseDeletion.deleteIfDelivered(directory, options.databaseId(), options.encryptionKey()));
+        delete(
+                config,
+                (directory, options) ->
+                        DatabaseDeletion.deleteIfDelivered(directory, options.databaseId(), options.encryptionKey()));
     }
 
     /** Works like {@link #deleteStore(DittoConfig)}, but also deletes a database with undelivered work, which is then lost. */

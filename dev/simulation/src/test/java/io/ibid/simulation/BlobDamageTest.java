@@ -9,11 +9,11 @@ import static io.ibid.simulation.BlobDeliveryTest.undelivered;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.core.sync.status.CommitOutcomes;
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.store.Undelivered;
+import io.ibid.core.sync.status.CommitOutcomes;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.BlobDeliveryTest.Fixture;

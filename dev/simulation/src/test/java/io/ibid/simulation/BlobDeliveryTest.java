@@ -441,9 +441,7 @@ class BlobDeliveryTest {
         fixture.connect(till, fixture.server);
         fixture.runUntil(() -> !Shops.notSynced(till).isEmpty(), 5_000);
 
-        fixture.lab.write(
-                till,
-                t -> Lab.giveUp(t, PHOTOS, "p"));
+        fixture.lab.write(till, t -> Lab.giveUp(t, PHOTOS, "p"));
 
         assertThat(undelivered(till)).hasSize(1);
         fixture.awaitDelivery(till, photo);

@@ -235,7 +235,8 @@ final class Lab {
 
     /** Discards the present user's work, as the deletion of its row in system:undelivered does. */
     static void giveUp(Transaction transaction, String collection, String id) {
-        assertThat(transaction.giveUp(collection, DocumentId.of(Value.of(id)), null)).isTrue();
+        assertThat(transaction.giveUp(collection, DocumentId.of(Value.of(id)), null))
+                .isTrue();
     }
 
     static void evict(Transaction transaction, String collection, String id) {

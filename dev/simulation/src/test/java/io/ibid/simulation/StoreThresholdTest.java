@@ -4,7 +4,6 @@ import static io.ibid.simulation.TransactionModel.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.core.sync.status.CommitOutcomes;
 import io.ibid.core.crdt.Hint;
 import io.ibid.core.database.Database;
 import io.ibid.core.mesh.PeerDescription;
@@ -30,6 +29,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.status.CommitOutcomes;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.Threshold;
@@ -191,7 +191,8 @@ class StoreThresholdTest {
                 commits.add(Lab.head(device));
                 lab.write(device, t -> Lab.giveUp(t, "cars", id));
             }
-            CommitOutcomes outcomes = Lab.process(device).database().sync().status().outcomes();
+            CommitOutcomes outcomes =
+                    Lab.process(device).database().sync().status().outcomes();
             assertThat(commits.stream().map(commit -> outcomes.of(commit, null).toString()))
                     .satisfiesExactly(
                             first -> assertThat(first).contains("many commits"),

@@ -5,7 +5,6 @@ import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static io.ibid.simulation.Shops.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.sync.status.CommitOutcomes.Outcome;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
@@ -20,6 +19,7 @@ import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.status.CommitOutcomes.Outcome;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
@@ -231,7 +231,9 @@ class UndeliveredWorkTest {
 
     private void assertFails(long commit, String cause) {
         assertThat(outcome(commit))
-                .isInstanceOfSatisfying(Outcome.Failed.class, failed -> assertThat(failed.message()).contains(cause));
+                .isInstanceOfSatisfying(
+                        Outcome.Failed.class,
+                        failed -> assertThat(failed.message()).contains(cause));
     }
 
     @ParameterizedTest

@@ -335,8 +335,7 @@ class UnsyncedEvictionTest extends SessionFixture {
 
         lab.write(
                 device,
-                t -> List.of("forbidden before", "forbidden afterwards")
-                        .forEach(id -> Lab.giveUp(t, "orders", id)));
+                t -> List.of("forbidden before", "forbidden afterwards").forEach(id -> Lab.giveUp(t, "orders", id)));
         lab.run(5_000);
 
         assertThat(retained(device)).isZero();

@@ -1,6 +1,5 @@
 package io.ibid.runtime;
 
-import io.ibid.core.sync.status.CommitOutcomes;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.CoalescingTimer;
@@ -10,7 +9,7 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
-import io.ibid.core.sync.status.SyncStatus;
+import io.ibid.core.sync.status.CommitOutcomes;
 import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.attachment.AttachmentDriver;

@@ -3,11 +3,9 @@ package io.ibid.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.jspecify.annotations.Nullable;
-import io.ibid.testkit.FreePort;
-import io.ibid.DittoEncryptionKey;
-import io.ibid.DittoConfig;
 import io.ibid.Ditto;
+import io.ibid.DittoConfig;
+import io.ibid.DittoEncryptionKey;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
 import io.ibid.testkit.WindowsRules;
@@ -17,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -51,7 +50,8 @@ class DeleteStoreAcceptanceTest extends OneInstance {
     void undelivered_work_is_deleted_only_on_request() {
         DittoConfig config = withOfflineWork(null).build();
         assertThatThrownBy(() -> DittoFactory.deleteStore("shop", directory.resolve("offline")))
-                .isInstanceOfSatisfying(DittoException.class, e -> assertThat(e.getCode()).isEqualTo("store/backend"))
+                .isInstanceOfSatisfying(
+                        DittoException.class, e -> assertThat(e.getCode()).isEqualTo("store/backend"))
                 .hasMessageContaining("c2 in cars");
         try (Ditto kept = DittoFactory.create(config)) {
             assertThat(Peers.count(kept, "cars")).isOne();

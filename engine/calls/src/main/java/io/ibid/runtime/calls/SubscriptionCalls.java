@@ -1,15 +1,15 @@
 package io.ibid.runtime.calls;
 
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
-import io.ibid.core.sync.status.CommitOutcomes.Outcome;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.sync.status.AddressStatus;
+import io.ibid.core.sync.status.CommitOutcomes.Outcome;
 import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.watch.Watched;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** The watches that subscribe to documents, and those that report connections and the arrival of a commit. */
 final class SubscriptionCalls {

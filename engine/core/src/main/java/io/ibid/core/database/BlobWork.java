@@ -1,7 +1,5 @@
 package io.ibid.core.database;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
 import io.ibid.core.attachment.Attachments;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.UndeliveredSource;
@@ -14,10 +12,11 @@ import io.ibid.core.store.image.UndeliveredBlobTable.Entry;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.SyncEngine;
-import io.ibid.core.threshold.ChannelThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The undelivered blobs, as the sync status and the waits for delivery see them. A server's synced commit stops before
@@ -106,7 +105,8 @@ final class BlobWork implements UndeliveredSource {
     private Predicate<Entry> holdsBackLaterCommits(Published now) {
         long since = LoginTable.presentSince(now.image());
         LoginTable.User user = LoginTable.present(now.image());
-        return entry -> !isDamaged(entry) && (entry.commit() > since || (user != null && user.id().equals(entry.author())));
+        return entry -> !isDamaged(entry)
+                && (entry.commit() > since || (user != null && user.id().equals(entry.author())));
     }
 
     @Override
@@ -116,8 +116,9 @@ final class BlobWork implements UndeliveredSource {
         }
         UndeliveredBlobTable entries = new UndeliveredBlobTable(now.image());
         Predicate<Entry> holdsBackLater = holdsBackLaterCommits(now);
-        Predicate<Entry> isObstacle = entry -> (isDamaged(entry) || attachments.tooLargeForServer().contains(entry.id()))
-                && (entry.commit() == commit || holdsBackLater.test(entry));
+        Predicate<Entry> isObstacle =
+                entry -> (isDamaged(entry) || attachments.tooLargeForServer().contains(entry.id()))
+                        && (entry.commit() == commit || holdsBackLater.test(entry));
         for (String collection : awaitedCollections(entries)) {
             Entry first = entries.oldest(collection, 1, entry -> entry.commit() > commit || isObstacle.test(entry));
             if (first != null && first.commit() <= commit) {

@@ -45,7 +45,10 @@ public final class DeletionGuard {
             if (unreadable.code() == ErrorCode.STORE_DIRECTORY_LOCKED) {
                 throw unreadable;
             }
-            log.info("The database in {} is deleted without a check for undelivered work: {}", path, unreadable.getMessage());
+            log.info(
+                    "The database in {} is deleted without a check for undelivered work: {}",
+                    path,
+                    unreadable.getMessage());
             return;
         }
         if (undelivered != null) {
@@ -59,12 +62,14 @@ public final class DeletionGuard {
 
     private static @Nullable DocumentKey firstUndelivered(Published stored, DeliveryStatus delivery) {
         List<DocumentKey> found = new ArrayList<>();
-        Predicate<Record> continues = record -> !(delivery.endsAtServer(record.key().collection()) && found.add(record.key()));
+        Predicate<Record> continues =
+                record -> !(delivery.endsAtServer(record.key().collection()) && found.add(record.key()));
         new OwnChanges(stored, delivery).forEachUndelivered(continues);
         stored.retained().users().forEach(user -> stored.retained().forEachCopy(user, continues));
         UndeliveredBlobTable blobs = new UndeliveredBlobTable(stored.image());
         for (String collection : blobs.collections()) {
-            UndeliveredBlobTable.Entry blob = delivery.endsAtServer(collection) ? blobs.oldest(collection, 0, any -> true) : null;
+            UndeliveredBlobTable.Entry blob =
+                    delivery.endsAtServer(collection) ? blobs.oldest(collection, 0, any -> true) : null;
             if (blob != null) {
                 found.add(blob.document());
             }

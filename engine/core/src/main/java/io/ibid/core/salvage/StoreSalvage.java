@@ -1,9 +1,5 @@
 package io.ibid.core.salvage;
 
-import io.ibid.core.store.record.RetainedKeys;
-import io.ibid.core.store.image.LossTable;
-import io.ibid.core.store.image.LostCommits.LostRange;
-import io.ibid.core.store.image.LostCommits;
 import io.ibid.core.attachment.store.BlobSalvage;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Clock;
@@ -18,10 +14,14 @@ import io.ibid.core.store.decision.GeneratedId;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.image.LossTable;
+import io.ibid.core.store.image.LostCommits;
+import io.ibid.core.store.image.LostCommits.LostRange;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.sync.setaside.SetAside;
 import io.ibid.core.sync.setaside.SetAsideList;

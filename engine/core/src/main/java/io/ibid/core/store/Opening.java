@@ -1,6 +1,5 @@
 package io.ibid.core.store;
 
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Randomness;
@@ -27,6 +26,7 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Names;
 import io.ibid.core.value.ByteWriter;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**

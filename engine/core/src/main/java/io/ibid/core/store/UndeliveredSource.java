@@ -1,8 +1,8 @@
 package io.ibid.core.store;
 
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.store.read.Published;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Lists one kind of undelivered work, such as documents or blobs. Any thread may call it. */
 public interface UndeliveredSource {

@@ -5,14 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Target;
-import io.ibid.core.query.data.WriteCheckedTarget;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.image.FeedDefinition;
-import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.FutureTask;

@@ -1,7 +1,7 @@
 package io.ibid.runtime.statement;
 
-import io.ibid.core.store.read.Published;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.read.Published;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,18 +1,18 @@
 package io.ibid.web.disk;
 
-import io.ibid.core.memory.MemoryAccount;
-import io.ibid.core.storage.sorted.StoreOptions;
-import io.ibid.core.storage.sorted.SortedStorage;
-import io.ibid.runtime.EngineHost;
-import io.ibid.core.memory.MemoryBudget;
-import io.ibid.web.engine.Loop;
-import io.ibid.core.storage.Storage;
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.database.DeletionGuard;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.memory.MemoryAccount;
+import io.ibid.core.memory.MemoryBudget;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.sorted.SortedStorage;
+import io.ibid.core.storage.sorted.StoreOptions;
+import io.ibid.runtime.EngineHost;
+import io.ibid.web.engine.Loop;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -25,11 +25,13 @@ public final class VolumeDeletion {
     private VolumeDeletion() {}
 
     /** Fails as {@link DeletionGuard} decides. The key lets the guard read an encrypted store. */
-    public static void requireDelivered(HostFiles files, HostCrypto crypto, String databaseId, byte @Nullable [] key, Loop loop) {
+    public static void requireDelivered(
+            HostFiles files, HostCrypto crypto, String databaseId, byte @Nullable [] key, Loop loop) {
         DeletionGuard.requireDelivered(() -> openStore(files, crypto, databaseId, key, loop), loop, files.path());
     }
 
-    private static Storage openStore(HostFiles files, HostCrypto crypto, String databaseId, byte @Nullable [] key, Loop loop) {
+    private static Storage openStore(
+            HostFiles files, HostCrypto crypto, String databaseId, byte @Nullable [] key, Loop loop) {
         try {
             Volume volume = new Volume(files, () -> {});
             if (!volume.damage().isEmpty() || volume.names(VolumeStore.PREFIX).isEmpty()) {
@@ -39,7 +41,8 @@ public final class VolumeDeletion {
             MemoryAccount memory = new MemoryBudget(EngineHost.ASSUMED_HEAP_BYTES).newStoreAccount();
             return SortedStorage.open(
                     new VolumeFolder(volume, VolumeStore.PREFIX),
-                    new StoreOptions(keys.cipher.forStore(), loop::after, DatabaseFolder.MEMTABLE_BYTES, memory, LOG::warn));
+                    new StoreOptions(
+                            keys.cipher.forStore(), loop::after, DatabaseFolder.MEMTABLE_BYTES, memory, LOG::warn));
         } catch (IOException e) {
             throw Failures.atOpening(files.path(), e);
         }

@@ -60,7 +60,11 @@ public final class Main {
             Logs.install(new EngineLog());
             OpenOptions options = new OpenOptions(Calls.decode(JsBytes.toJava(optionsCbor)));
             VolumeDeletion.requireDelivered(
-                    new JsFiles(host.getFiles()), new JsCrypto(host.getCrypto()), options.databaseId(), options.encryptionKey(), loop);
+                    new JsFiles(host.getFiles()),
+                    new JsCrypto(host.getCrypto()),
+                    options.databaseId(),
+                    options.encryptionKey(),
+                    loop);
             return null;
         } catch (RuntimeException | Error e) {
             return JsBytes.toJs(Cbor.encode(Calls.describe(e)));

@@ -5,11 +5,9 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_BODY_BUDGET_WAIT_MS;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_RUNNING_STATEMENTS;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_UNBUDGETED_BODY_BYTES;
 
-import io.ibid.server.threshold.ListenerThreshold;
-import io.ibid.core.store.read.Published;
 import io.ibid.core.store.image.RequestIdTable;
 import io.ibid.core.store.image.SidePut;
-import java.util.List;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.runtime.statement.ResourceShare;
 import io.ibid.server.http.BodyMemory;
@@ -18,6 +16,8 @@ import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.ParsedBody;
 import io.ibid.server.http.Rejection;
+import io.ibid.server.threshold.ListenerThreshold;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,11 @@ public final class ClientShare implements ResourceShare {
     }
 
     private ClientShare(
-            Admission admission, Client client, @Nullable DatabaseAdmission database, @Nullable Worker worker, @Nullable String storedRequestId) {
+            Admission admission,
+            Client client,
+            @Nullable DatabaseAdmission database,
+            @Nullable Worker worker,
+            @Nullable String storedRequestId) {
         this.storedRequestId = storedRequestId;
         this.worker = worker;
         this.admission = admission;
@@ -55,7 +59,8 @@ public final class ClientShare implements ResourceShare {
     public List<SidePut> requestRecord(Published state) {
         return storedRequestId == null
                 ? List.of()
-                : RequestIdTable.addition(state.image().snapshot(), storedRequestId, ListenerThreshold.REMEMBERED_REQUEST_IDS.value());
+                : RequestIdTable.addition(
+                        state.image().snapshot(), storedRequestId, ListenerThreshold.REMEMBERED_REQUEST_IDS.value());
     }
 
     private boolean isOperator() {

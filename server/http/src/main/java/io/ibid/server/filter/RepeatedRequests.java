@@ -1,12 +1,12 @@
 package io.ibid.server.filter;
 
-import io.ibid.server.database.HostedDatabase;
-import io.ibid.core.store.read.Published;
-import io.ibid.core.store.image.RequestIdTable;
 import io.helidon.http.HeaderName;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Method;
+import io.ibid.core.store.image.RequestIdTable;
+import io.ibid.core.store.read.Published;
 import io.ibid.server.admission.RequestIds;
+import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.http.Failure;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Filter;

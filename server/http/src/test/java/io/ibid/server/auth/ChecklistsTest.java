@@ -5,8 +5,6 @@ import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import io.ibid.Ditto;
 import io.ibid.DittoAttachment;
 import io.ibid.DittoQueryResult;
@@ -30,6 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A schema, checklists with photos, subqueries and search together, on two devices and a real server. */
 @Tag("slow")
@@ -157,7 +157,8 @@ final class ChecklistsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void refused_work_is_what_the_server_lacks(int timesHidden) {
-        ann.deliver("UPDATE checks SET items = array_append(array_update(items, 'a', {'text': 'leak'}), {'_id': 'c', 'text': 'pump'}) WHERE _id = 1");
+        ann.deliver(
+                "UPDATE checks SET items = array_append(array_update(items, 'a', {'text': 'leak'}), {'_id': 'c', 'text': 'pump'}) WHERE _id = 1");
         ann.app.sync.stop();
         ann.run("UPDATE checks SET items = array_move(array_delete(items, 'b'), 'c', 'a') WHERE _id = 1");
         for (int i = 0; i < timesHidden; i++) {
@@ -170,7 +171,9 @@ final class ChecklistsTest {
         ann.app.sync.start();
 
         ann.await(UNDELIVERED + " WHERE reason = 'permissionDenied'", "[{kind:change}]");
-        assertThat(ann.run("SELECT object_keys(fields.items) AS ids, object_keys(fields.items.c) AS parts, removed FROM system:undelivered"))
+        assertThat(
+                        ann.run(
+                                "SELECT object_keys(fields.items) AS ids, object_keys(fields.items.c) AS parts, removed FROM system:undelivered"))
                 .isEqualTo("[{ids:[c],parts:[moved],removed:[[items,b,at],[items,b,value,_id],[items,b,value,text]]}]");
     }
 

@@ -107,7 +107,9 @@ final class DamagedTillTest {
         rows(till, "UPDATE orders SET state = 'DELIVERED' WHERE _id = 11");
         sync();
         till.sync.stop();
-        long paid = till.store.execute("UPDATE orders SET state = 'paid' WHERE _id = 13").getCommitId();
+        long paid = till.store
+                .execute("UPDATE orders SET state = 'paid' WHERE _id = 13")
+                .getCommitId();
         order(30, 50);
         till.close();
         spoil("DELIVERED");

@@ -4,8 +4,6 @@ import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.DittoFactory;
-import java.util.stream.IntStream;
 import io.ibid.Ditto;
 import io.ibid.DittoAttachment;
 import io.ibid.DittoAttachmentFetchResult;
@@ -35,6 +33,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,15 +96,20 @@ final class RefusalsTest {
     void a_long_list_of_undelivered_work_hides_no_row() {
         app.sync.stop();
         logIn("ann", "true", "true");
-        List<Map<String, Integer>> events = IntStream.range(0, 20_001).mapToObj(id -> Map.of("_id", id)).toList();
-        app.store.execute("INSERT INTO inbox DOCUMENTS (:events)", Map.of("events", events)).close();
+        List<Map<String, Integer>> events =
+                IntStream.range(0, 20_001).mapToObj(id -> Map.of("_id", id)).toList();
+        app.store
+                .execute("INSERT INTO inbox DOCUMENTS (:events)", Map.of("events", events))
+                .close();
         run("UPDATE jobs SET price = 1 WHERE _id = 1");
 
         assertThat(run("SELECT COUNT(*) AS n FROM system:undelivered")).isEqualTo("[{n:20002}]");
         assertThat(run("SELECT _id FROM jobs j WHERE NOT EXISTS (SELECT 1 FROM system:undelivered u"
                         + " WHERE u.collection = 'jobs' AND u.document_id = j._id)"))
                 .isEqualTo("[{_id:2}]");
-        assertThat(run("SELECT COUNT(*) AS n FROM inbox i JOIN system:undelivered u ON u.document_id = i._id AND u.collection = 'inbox'"))
+        assertThat(
+                        run(
+                                "SELECT COUNT(*) AS n FROM inbox i JOIN system:undelivered u ON u.document_id = i._id AND u.collection = 'inbox'"))
                 .isEqualTo("[{n:20001}]");
         run("DELETE FROM system:undelivered WHERE true");
         assertThat(run(FIELDS)).isEqualTo("[]");
@@ -135,7 +139,8 @@ final class RefusalsTest {
         run(change);
         run("EVICT FROM jobs WHERE true");
         app.close();
-        assertThatThrownBy(() -> DittoFactory.deleteStore(app.getConfig())).hasMessageContaining("such as document 1 in jobs");
+        assertThatThrownBy(() -> DittoFactory.deleteStore(app.getConfig()))
+                .hasMessageContaining("such as document 1 in jobs");
 
         app = ShopFixture.till(folder, ShopFixture.url(server));
         logIn("ann", "true", "_id == 1");

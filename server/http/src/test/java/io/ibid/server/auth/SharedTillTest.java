@@ -205,7 +205,8 @@ final class SharedTillTest {
         rows(till, "EVICT FROM menu WHERE _id = 'pie'");
         rows(till, "EVICT FROM menu WHERE _id IN ('soup', 'tea')");
         assertThat(undelivered())
-                .containsExactlyInAnyOrder("deletion,visible,permissionDenied,ann", "change,hidden,permissionDenied,ann");
+                .containsExactlyInAnyOrder(
+                        "deletion,visible,permissionDenied,ann", "change,hidden,permissionDenied,ann");
         assertThatThrownBy(later::join).hasMessageContaining("pie in menu is refused");
 
         write("DELETE FROM system:undelivered WHERE collection = 'menu'").join();

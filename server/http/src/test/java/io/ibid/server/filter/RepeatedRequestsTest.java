@@ -39,7 +39,8 @@ public class RepeatedRequestsTest {
             assertThat(insert(server, RealServer.KEY, "a")).isEqualTo(200);
         }
         try (RealServer server = new RealServer(folder)) {
-            assertThat(Stream.of("a", "b").map(id -> insert(server, RealServer.KEY, id))).containsExactly(409, 200);
+            assertThat(Stream.of("a", "b").map(id -> insert(server, RealServer.KEY, id)))
+                    .containsExactly(409, 200);
             assertThat(server.execute("SELECT COUNT(*) AS n FROM notes").body()).contains("\"n\":2");
         }
     }

@@ -78,7 +78,9 @@ public final class Access {
     /** @param use the fields that are read besides those of the conditions */
     boolean readsOwnValues(FieldUse use) {
         return term.isUndelivered()
-                && (use.readsOwnValues() || conditions.stream().anyMatch(condition -> condition.use().readsOwnValues()));
+                && (use.readsOwnValues()
+                        || conditions.stream()
+                                .anyMatch(condition -> condition.use().readsOwnValues()));
     }
 
     /** Returns the ids that the statement names, or null if it names none. */

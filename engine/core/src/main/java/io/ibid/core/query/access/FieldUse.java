@@ -1,8 +1,8 @@
 package io.ibid.core.query.access;
 
-import io.ibid.core.query.data.SystemTarget;
-import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.IndexShape;
+import io.ibid.core.query.data.Source;
+import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.expression.SearchArguments;
 import io.ibid.core.query.plan.Projector;
 import io.ibid.core.query.syntax.Expression;

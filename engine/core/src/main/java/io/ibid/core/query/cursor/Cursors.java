@@ -1,21 +1,18 @@
 package io.ibid.core.query.cursor;
 
-import io.ibid.core.query.plan.FieldTest;
-import io.ibid.core.query.access.FieldUse;
-import java.util.RandomAccess;
-import java.util.Objects;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.NearestName;
+import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.access.IndexSpans;
 import io.ibid.core.query.access.Selection;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.StructRow;
-import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Arithmetic;
+import io.ibid.core.query.plan.FieldTest;
 import io.ibid.core.query.plan.Plan;
 import io.ibid.core.query.plan.Projector;
 import io.ibid.core.query.plan.Term;
@@ -26,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -71,8 +69,7 @@ public final class Cursors {
 
     /** Opens a selection's plan. Rows of {@code system:undelivered} get their written values if it reads those. */
     public Cursor open(Selection selection, Plan plan) {
-        if (selection.readsOwnValues()
-                && scope.limits.peer().isApplication()) {
+        if (selection.readsOwnValues() && scope.limits.peer().isApplication()) {
             ownFields = source.ownFields(scope.limits.peer().userId());
         }
         return DateOrderCursor.over(open(plan), plan, selection.sortKeys(), scope);
@@ -224,7 +221,8 @@ public final class Cursors {
 
     private Cursor systemScan(Plan.SystemScan scan) {
         // Strict mode would hide the ids and values that are objects, without which work cannot be saved or given up.
-        Typing typing = scan.term().isUndelivered() ? Typing.FLEXIBLE : scan.term().typing();
+        Typing typing =
+                scan.term().isUndelivered() ? Typing.FLEXIBLE : scan.term().typing();
         List<Value.Struct> rows = systemRows(scan.term());
         FieldTest key = scan.key();
         if (key != null && rows instanceof RereadRows reread && !rows.isEmpty()) {
@@ -234,12 +232,15 @@ public final class Cursors {
     }
 
     private Cursor withOwnFields(Cursor rows, Plan.SystemScan scan) {
-        return ownFields == null || !scan.term().isUndelivered() ? rows : new OwnFieldsCursor(rows, ownFields, scope, scan.index());
+        return ownFields == null || !scan.term().isUndelivered()
+                ? rows
+                : new OwnFieldsCursor(rows, ownFields, scope, scan.index());
     }
 
     private List<Value.Struct> systemRows(Term term) {
         List<Value.Struct> known = systemRows.get(term.collection());
-        List<Value.Struct> rows = known == null ? readSystemRows(term) : known instanceof RereadRows ? known : new RereadRows(known);
+        List<Value.Struct> rows =
+                known == null ? readSystemRows(term) : known instanceof RereadRows ? known : new RereadRows(known);
         systemRows.put(term.collection(), rows);
         return rows;
     }
@@ -272,8 +273,7 @@ public final class Cursors {
         throw QueryException.at(ErrorCode.QUERY_EVALUATION, clause + " takes a non-negative integer", text, bound.at());
     }
 
-    private record IteratorCursor(
-            Iterator<Value.Struct> rows, Typing typing, Scope scope, int index)
+    private record IteratorCursor(Iterator<Value.Struct> rows, Typing typing, Scope scope, int index)
             implements Cursor {
         @Override
         public boolean next() {
@@ -289,7 +289,8 @@ public final class Cursors {
         public void close() {}
     }
 
-    private record OwnFieldsCursor(Cursor input, UnaryOperator<Value.Struct> ownFields, Scope scope, int index) implements Cursor {
+    private record OwnFieldsCursor(Cursor input, UnaryOperator<Value.Struct> ownFields, Scope scope, int index)
+            implements Cursor {
         @Override
         public boolean next() {
             if (!input.next()) {

@@ -29,7 +29,8 @@ final class RereadRows extends AbstractList<Value.Struct> {
     private SortedMap<Integer, List<Value.Struct>> byHash(Path field) {
         SortedMap<Integer, List<Value.Struct>> index = new TreeMap<>();
         for (Value.Struct row : rows) {
-            index.computeIfAbsent(ValueOrder.hash(field.valueIn(row)), hash -> new ArrayList<>(1)).add(row);
+            index.computeIfAbsent(ValueOrder.hash(field.valueIn(row)), hash -> new ArrayList<>(1))
+                    .add(row);
         }
         return index;
     }

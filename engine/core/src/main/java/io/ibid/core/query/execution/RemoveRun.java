@@ -1,7 +1,6 @@
 package io.ibid.core.query.execution;
 
 import io.ibid.core.query.cursor.Cursor;
-import io.ibid.core.query.cursor.Identifiers;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.SystemTarget;

@@ -3,8 +3,8 @@ package io.ibid.core.query.plan;
 import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 import static io.ibid.core.error.ErrorCode.QUERY_INVALID;
 
-import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.error.NearestName;
+import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.syntax.Command;

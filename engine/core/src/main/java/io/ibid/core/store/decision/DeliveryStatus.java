@@ -104,7 +104,8 @@ public interface DeliveryStatus {
     default boolean awaitsChange(RetainedDocuments retained, Record record, long commit) {
         // While another user was logged in, acknowledgements have passed a suspended copy.
         Suspension suspension = retained.suspension(retained.presentUser(), record.key());
-        return !isSettled(record, commit) || (suspension != null && commit > suspension.after() && commit <= suspension.upTo());
+        return !isSettled(record, commit)
+                || (suspension != null && commit > suspension.after() && commit <= suspension.upTo());
     }
 
     /**

@@ -1,13 +1,13 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.store.image.LostCommits.LostRange;
-import io.ibid.core.store.image.LostCommits;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.LostCommits;
+import io.ibid.core.store.image.LostCommits.LostRange;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.SidePut;
@@ -20,7 +20,6 @@ import io.ibid.core.store.record.Record;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -97,7 +97,9 @@ public final class LossTable {
 
     /** Whether the row names a document of which damage may have destroyed undelivered work. */
     public static boolean namesDamagedWork(Value.Struct row) {
-        return row.get("reason").equals(Value.of(Loss.DAMAGED)) && row.get("collection") instanceof Value.Text && !isDelivered(row);
+        return row.get("reason").equals(Value.of(Loss.DAMAGED))
+                && row.get("collection") instanceof Value.Text
+                && !isDelivered(row);
     }
 
     private static Value.Struct row(Loss loss, long nowMs) {

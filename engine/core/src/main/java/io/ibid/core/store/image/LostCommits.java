@@ -30,7 +30,8 @@ public final class LostCommits {
      *
      * @param document the only document whose work is gone; null if there may be several
      */
-    public record LostRange(Reason reason, long after, long upTo, @Nullable DocumentKey document) {
+    public record LostRange(
+            Reason reason, long after, long upTo, @Nullable DocumentKey document) {
         public boolean contains(long commit) {
             return commit > after && commit <= upTo;
         }
@@ -45,7 +46,9 @@ public final class LostCommits {
     /** Returns the ranges, oldest first. */
     public static List<LostRange> of(Snapshot snapshot) {
         return LocalStateTable.get(snapshot, NAMESPACE, NAME) instanceof Value.Array(List<Value> ranges)
-                ? ranges.stream().map(range -> decode(((Value.Array) range).elements())).toList()
+                ? ranges.stream()
+                        .map(range -> decode(((Value.Array) range).elements()))
+                        .toList()
                 : List.of();
     }
 
@@ -61,7 +64,8 @@ public final class LostCommits {
     }
 
     private static Value encode(LostRange range) {
-        List<Value> parts = new ArrayList<>(List.of(Value.of(range.reason.name()), Value.of(range.after), Value.of(range.upTo)));
+        List<Value> parts =
+                new ArrayList<>(List.of(Value.of(range.reason.name()), Value.of(range.after), Value.of(range.upTo)));
         if (range.document != null) {
             parts.add(Value.of(range.document.collection()));
             parts.add(range.document.id().value());
@@ -74,6 +78,8 @@ public final class LostCommits {
                 Reason.valueOf(((Value.Text) parts.get(0)).value()),
                 ((Value.Int) parts.get(1)).value(),
                 ((Value.Int) parts.get(2)).value(),
-                parts.size() == 3 ? null : new DocumentKey(((Value.Text) parts.get(3)).value(), DocumentId.of(parts.get(4))));
+                parts.size() == 3
+                        ? null
+                        : new DocumentKey(((Value.Text) parts.get(3)).value(), DocumentId.of(parts.get(4))));
     }
 }

@@ -1,19 +1,12 @@
 package io.ibid.core.store.read;
 
-import io.ibid.core.value.FieldType;
-import io.ibid.core.value.Path;
-import io.ibid.core.crdt.Slots;
-import java.util.stream.IntStream;
-import java.util.function.BiPredicate;
-import java.util.TreeMap;
-import java.util.SortedMap;
-import java.util.List;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.CounterStarts;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.Slots;
 import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.store.image.Absences;
 import io.ibid.core.store.image.Eviction;
@@ -27,10 +20,17 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.FieldType;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import java.util.List;
 import java.util.Set;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +69,7 @@ public final class OwnValues {
             return row;
         }
         DocumentKey key = new DocumentKey(collection, DocumentId.of(row.get("document_id")));
-        SortedMap<Dot, Long> commits = new TreeMap<>();
+        Map<Dot, Long> commits = new TreeMap<>();
         Document own = of(key, commits);
         // The store may have lost its former identity. An app that saved empty values would then give up the real ones.
         if (own.slots().isEmpty() && Metadata.inheritedUpTo(image.snapshot()) > 0) {
@@ -79,7 +79,8 @@ public final class OwnValues {
         Record newest = stored == null ? retained.get(key) : stored;
         commits.values().removeIf(commit -> newest != null && !isUndelivered.test(newest, commit));
         Document undelivered = own.onlyEvents(commits::containsKey);
-        Value.Struct withValues = row.with(SystemTarget.OWN_FIELDS, undelivered.reading().root().value());
+        Value.Struct withValues =
+                row.with(SystemTarget.OWN_FIELDS, undelivered.reading().root().value());
         List<Value> removed = removedPaths(undelivered.slots());
         return removed.isEmpty() ? withValues : withValues.with(SystemTarget.OWN_REMOVALS, new Value.Array(removed));
     }
@@ -101,14 +102,17 @@ public final class OwnValues {
                 .filter(path -> !path.keys().isEmpty()
                         && !aboveWritten.contains(path)
                         && prefixes(path).stream().noneMatch(written::contains))
-                .<Value>map(path -> new Value.Array(path.keys().stream().<Value>map(Value::of).toList()))
+                .<Value>map(path -> new Value.Array(
+                        path.keys().stream().<Value>map(Value::of).toList()))
                 .toList();
     }
 
     /** Returns the path and those of the maps above it. */
     private static List<Path> prefixes(Path path) {
         List<String> keys = path.keys();
-        return IntStream.rangeClosed(1, keys.size()).mapToObj(length -> new Path(keys.subList(0, length))).toList();
+        return IntStream.rangeClosed(1, keys.size())
+                .mapToObj(length -> new Path(keys.subList(0, length)))
+                .toList();
     }
 
     /** Returns whether the user has written a token of the blob into the document. */
@@ -117,7 +121,7 @@ public final class OwnValues {
     }
 
     /** @param events receives the user's events, each with the first commit that is known to have it */
-    private Document of(DocumentKey key, SortedMap<Dot, Long> events) {
+    private Document of(DocumentKey key, Map<Dot, Long> events) {
         Document joined = new Document();
         join(image.record(key), joined, events);
         join(retained.get(key), joined, events);
@@ -125,7 +129,7 @@ public final class OwnValues {
     }
 
     /** Merges a version into the joined document, and collects its events that are the user's. */
-    private void join(@Nullable Record version, Document joined, SortedMap<Dot, Long> events) {
+    private void join(@Nullable Record version, Document joined, Map<Dot, Long> events) {
         if (version == null) {
             return;
         }

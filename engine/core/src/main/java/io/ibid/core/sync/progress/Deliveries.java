@@ -1,8 +1,5 @@
 package io.ibid.core.sync.progress;
 
-import io.ibid.core.store.image.LoginTable;
-import java.util.TreeSet;
-import java.util.ArrayList;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.env.Clock;
@@ -18,6 +15,7 @@ import io.ibid.core.store.decision.KeepingPolicy;
 import io.ibid.core.store.decision.ReleaseDecision;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.LocalStateTable;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
@@ -32,6 +30,7 @@ import io.ibid.core.sync.wire.EntryBounds;
 import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +38,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -200,7 +200,8 @@ public final class Deliveries implements DeliveryStatus {
         };
         Deliveries deliveries = new Deliveries(false, clock, none, stored, setAside);
         deliveries.scopes = Objects.requireNonNullElse(deliveries.savedScopes, deliveries.scopes);
-        if (LocalStateTable.get(stored.image().snapshot(), NAMESPACE, HAS_SERVER) != null || LoginTable.present(stored.image()) != null) {
+        if (LocalStateTable.get(stored.image().snapshot(), NAMESPACE, HAS_SERVER) != null
+                || LoginTable.present(stored.image()) != null) {
             deliveries.expectServer();
         }
         return deliveries;
@@ -312,7 +313,8 @@ public final class Deliveries implements DeliveryStatus {
         SyncScopes next = new SyncScopes(withheld);
         if (isSaveDue || !next.equals(savedScopes)) {
             Set<String> everWithheld = new TreeSet<>(withheld.keySet());
-            everWithheld.addAll(Objects.requireNonNullElse(savedScopes, next).byCollection().keySet());
+            everWithheld.addAll(
+                    Objects.requireNonNullElse(savedScopes, next).byCollection().keySet());
             isSaveDue = false;
             savedScopes = next;
             Value.Struct.Builder names = Value.Struct.builder();

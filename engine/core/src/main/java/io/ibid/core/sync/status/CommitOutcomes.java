@@ -95,7 +95,9 @@ public final class CommitOutcomes {
                 }
             } else if (range.contains(commit) && document == null) {
                 return "the device has given up or lost undelivered work of many commits, and this may be one of them";
-            } else if (range.contains(commit) && document != null && host.recentChanges().history().mayHaveChanged(document, commit)) {
+            } else if (range.contains(commit)
+                    && document != null
+                    && host.recentChanges().history().mayHaveChanged(document, commit)) {
                 return "the app has given up its undelivered work on " + name(document);
             }
         }
@@ -106,7 +108,9 @@ public final class CommitOutcomes {
         String example = LossTable.rows(now.image().snapshot()).stream()
                 .filter(LossTable::namesDamagedWork)
                 .max(Comparator.comparing(row -> row.get("was_undelivered").equals(Value.TRUE)))
-                .map(row -> ", such as " + name(new DocumentKey(((Value.Text) row.get("collection")).value(), DocumentId.of(row.get("document_id")))))
+                .map(row -> ", such as "
+                        + name(new DocumentKey(
+                                ((Value.Text) row.get("collection")).value(), DocumentId.of(row.get("document_id")))))
                 .orElse("");
         return "damage may have destroyed undelivered work" + example + ". See system:losses";
     }
@@ -123,22 +127,28 @@ public final class CommitOutcomes {
                         + first.reason().explanation() + ". Other documents still sync";
             }
             if (peer.setAside().outgoing().unlistedMark() < commit && !standing.isEmpty() && hasRetriedAll(peer)) {
-                return "many documents are refused, such as " + name(standing.getFirst().document()) + ". See system:undelivered";
+                return "many documents are refused, such as "
+                        + name(standing.getFirst().document()) + ". See system:undelivered";
             }
         }
         boolean awaitsServer = peerKey == null || awaited.stream().anyMatch(PeerProgress::isServer);
         Undelivered blob = awaitsServer ? status.undelivered().obstacle(now, commit) : null;
         return blob == null
                 ? null
-                : "an attachment of " + name(blob.document()) + " cannot be delivered (" + blob.reason() + "). See system:undelivered";
+                : "an attachment of " + name(blob.document()) + " cannot be delivered (" + blob.reason()
+                        + "). See system:undelivered";
     }
 
     /** The refusal of a server that is no longer in use does not count while another server is connected. */
     private List<PeerProgress> awaitedPeers(@Nullable String peerKey) {
         List<PeerProgress> awaited = host.peers().all().stream()
-                .filter(peer -> peerKey == null ? peer.isServer() : peerKey.equals(peer.key().toString()))
+                .filter(peer -> peerKey == null
+                        ? peer.isServer()
+                        : peerKey.equals(peer.key().toString()))
                 .toList();
-        List<PeerProgress> connected = awaited.stream().filter(peer -> sessions.containsKey(peer.key())).toList();
+        List<PeerProgress> connected = awaited.stream()
+                .filter(peer -> sessions.containsKey(peer.key()))
+                .toList();
         return connected.isEmpty() ? awaited : connected;
     }
 
@@ -150,13 +160,15 @@ public final class CommitOutcomes {
         List<StandingRefusal> standing = new ArrayList<>();
         boolean hasRetried = hasRetriedAll(peer);
         Permissions permissions = LoginTable.presentPermissions(now.image());
-        for (Map.Entry<DocumentKey, SetAsideList.Entry> listed : peer.setAside().outgoing().documents().entrySet()) {
+        for (Map.Entry<DocumentKey, SetAsideList.Entry> listed :
+                peer.setAside().outgoing().documents().entrySet()) {
             DocumentKey key = listed.getKey();
             SetAsideReason reason = listed.getValue().reason();
             Record work = hasRetried || isFinal(reason, key, permissions) ? presentUsersWork(now, key, peer) : null;
             if (work != null && (hasRetried || work.commit() <= peer.acknowledged())) {
                 Suspension suspension = now.retained().suspension(now.retained().presentUser(), key);
-                long mark = Math.min(listed.getValue().mark(), suspension == null ? Long.MAX_VALUE : suspension.after());
+                long mark =
+                        Math.min(listed.getValue().mark(), suspension == null ? Long.MAX_VALUE : suspension.after());
                 standing.add(new StandingRefusal(key, reason, mark));
             }
         }
@@ -184,7 +196,11 @@ public final class CommitOutcomes {
             return copy;
         }
         Record stored = now.record(key);
-        return stored == null || peer.storeId().equals(now.origin(key)) || OwnChanges.areOfEarlierUsers(now.image(), stored) ? null : stored;
+        return stored == null
+                        || peer.storeId().equals(now.origin(key))
+                        || OwnChanges.areOfEarlierUsers(now.image(), stored)
+                ? null
+                : stored;
     }
 
     private static String name(DocumentKey document) {

@@ -60,6 +60,7 @@ final class UndeliveredCollection implements SystemCollection {
     private boolean mayBeMissing(Published now, Record record, long commit) {
         Deliveries deliveries = host.deliveries();
         return deliveries.awaitsChange(now.retained(), record, commit)
-                || Deliveries.wasEverWithheld(now.image().snapshot(), record.key().collection());
+                || Deliveries.wasEverWithheld(
+                        now.image().snapshot(), record.key().collection());
     }
 }

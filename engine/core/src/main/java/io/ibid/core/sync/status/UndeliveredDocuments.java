@@ -10,7 +10,6 @@ import io.ibid.core.store.image.RetainedDocuments.Suspended;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.progress.Deliveries;
-import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

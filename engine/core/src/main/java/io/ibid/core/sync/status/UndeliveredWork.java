@@ -1,6 +1,5 @@
 package io.ibid.core.sync.status;
 
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.platform.Hex;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.UndeliveredSource;
@@ -15,6 +14,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The undelivered work of all sources, from which the status and the waits derive. See docs/reference/delivery.md. Any

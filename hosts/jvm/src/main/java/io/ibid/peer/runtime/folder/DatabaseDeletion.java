@@ -1,16 +1,16 @@
 package io.ibid.peer.runtime.folder;
 
-import io.ibid.peer.engine.Profile;
-import io.ibid.peer.runtime.thread.SystemClock;
-import io.ibid.runtime.encryption.EncryptionKey;
-import io.ibid.peer.platform.SharedThreads;
-import io.ibid.core.storage.Storage;
 import io.ibid.core.database.DeletionGuard;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Storage;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.FileOperations;
+import io.ibid.peer.engine.Profile;
+import io.ibid.peer.platform.SharedThreads;
+import io.ibid.peer.runtime.thread.SystemClock;
 import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.encryption.EncryptionKey;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -49,7 +49,8 @@ public final class DatabaseDeletion {
             StoreKind kind = MarkerRepair.kindOfStore(directory);
             if (kind != null && kind.isAvailable()) {
                 try (SharedThreads.Lease threads = SharedThreads.acquire()) {
-                    DeletionGuard.requireDelivered(() -> openStore(directory, kind, key), new SystemClock(), directory.toString());
+                    DeletionGuard.requireDelivered(
+                            () -> openStore(directory, kind, key), new SystemClock(), directory.toString());
                 }
             }
         });
