@@ -97,6 +97,7 @@ const (
 	ErrStoreTransactionReadOnly                 ErrorCode = "store/transaction-read-only"
 	ErrStoreTransactionTimeout                  ErrorCode = "store/transaction-timeout"
 	ErrSyncProtocol                             ErrorCode = "sync/protocol"
+	ErrSyncUndelivered                          ErrorCode = "sync/undelivered"
 	ErrTransportIdentityRequired                ErrorCode = "transport/identity-required"
 	ErrTransportListenFailed                    ErrorCode = "transport/listen-failed"
 	ErrTransportTLSRequired                     ErrorCode = "transport/tls-required"

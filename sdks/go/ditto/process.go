@@ -84,7 +84,7 @@ func DefaultRootDirectory() string {
 }
 
 // DeleteStore deletes a closed database with its attachments and logins. It needs no key, and does nothing if there is
-// no database. It fails with [ErrStoreBackend] if it finds work that the server lacks.
+// no database. It fails with [ErrSyncUndelivered] if it finds work that the server lacks.
 func DeleteStore(config *DittoConfig) error {
 	arguments := config.location()
 	arguments["encryptionKey"] = config.orDefault().EncryptionKey

@@ -74,7 +74,7 @@ export class Ditto {
   }
 
   /**
-   * Deletes the database that {@link open} would open: its documents, attachments, logins and device key. It fails with `store/backend` if it
+   * Deletes the database that {@link open} would open: its documents, attachments, logins and device key. It fails with `sync/undelivered` if it
    * finds work that the server lacks. It needs no encryption key and no free space. Does nothing if there is no such database.
    *
    * In a browser, it first closes the instances of all tabs. In Node it fails with `store/persistence-directory-locked` while the database is open.

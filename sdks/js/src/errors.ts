@@ -49,6 +49,7 @@ export const ERROR_CODES = Object.freeze({
   'store/transaction-read-only': 'The transaction is read-only.',
   'store/transaction-timeout': 'The transaction took too long, and was rolled back.',
   'sync/protocol': 'A remote peer broke the sync protocol.',
+  'sync/undelivered': 'Work has not reached the server.',
   'transport/identity-required': 'The transport needs a login or a shared key.',
   'transport/listen-failed': 'Listening for connections failed.',
   'transport/tls-required': 'The connection needs TLS.',

@@ -81,7 +81,7 @@ for (const name of runtimes) {
         await Ditto.deleteStore(config);
         return [code, kept, left];
       });
-      assert.deepEqual(outcome, ['store/backend', 1, 0]);
+      assert.deepEqual(outcome, ['sync/undelivered', 1, 0]);
     });
 
     await t.test('deleteStore needs no key, and deletes no other database', async () => {

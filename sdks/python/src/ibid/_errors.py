@@ -71,6 +71,7 @@ class ErrorCode(str, enum.Enum):
     STORE_TRANSACTION_READ_ONLY = "store/transaction-read-only"
     STORE_TRANSACTION_TIMEOUT = "store/transaction-timeout"
     SYNC_PROTOCOL = "sync/protocol"
+    SYNC_UNDELIVERED = "sync/undelivered"
     TRANSPORT_IDENTITY_REQUIRED = "transport/identity-required"
     TRANSPORT_LISTEN_FAILED = "transport/listen-failed"
     TRANSPORT_TLS_REQUIRED = "transport/tls-required"

@@ -148,6 +148,7 @@ extension DittoError {
         "store/transaction-read-only": (.store, .transactionReadOnly),
         "store/transaction-timeout": (.store, .transactionTimeout),
         "sync/protocol": (.transport, .failed),
+        "sync/undelivered": (.transport, .failed),
         "transport/identity-required": (.transport, .identityRequired),
         "transport/listen-failed": (.transport, .listenFailed),
         "transport/tls-required": (.transport, .tlsRequired),

@@ -636,10 +636,10 @@
     - {awaitSynced: $refused.commit, async: true, as: arrival}
     - execute: SELECT document_id, reason, user_id FROM system:undelivered
       until: {rows: [{document_id: free lunch, reason: permissionDenied, user_id: ann}]}
-    - {await: arrival, error: store/backend}
+    - {await: arrival, error: sync/undelivered}
     - {execute: DELETE FROM system:undelivered WHERE true, as: givenUp}
     - awaitSynced: $givenUp.commit
-    - {awaitSynced: $refused.commit, error: store/backend}
+    - {awaitSynced: $refused.commit, error: sync/undelivered}
     - {onServer: SELECT * FROM menu, ok: {rows: []}}
 
 # --- Attachments ----------------------------------------------------------------------------------------------------

@@ -75,7 +75,7 @@ public final class DittoFactory {
      * stay; an empty directory is removed. Does nothing if there is no such database. If a crash interrupts the
      * deletion, the next open or deletion completes it.
      *
-     * @throws DittoException {@code store/backend} if the database has work that its server lacks,
+     * @throws DittoException {@code sync/undelivered} if the database has work that its server lacks,
      *     {@code store/persistence-directory-locked} while the database is open,
      *     {@code store/backend} if the directory holds another database or cannot be changed, {@code store/format} if
      *     it holds the store of another SDK

@@ -142,7 +142,7 @@ public final class DittoSync {
      *
      * @param commitId from {@link DittoQueryResult#getCommitId}
      * @param peerKey from {@link DittoPeer#getPeerKey}
-     * @return a stage that fails with {@code store/backend} if work up to the commit is refused, or if the
+     * @return a stage that fails with {@code sync/undelivered} if work up to the commit is refused, or if the
      *     commit's own work is lost or given up; and with {@code store/closed}
      */
     public CompletionStage<Void> whenSynced(long commitId, String peerKey) {

@@ -51,7 +51,7 @@ class DeleteStoreAcceptanceTest extends OneInstance {
         DittoConfig config = withOfflineWork(null).build();
         assertThatThrownBy(() -> DittoFactory.deleteStore("shop", directory.resolve("offline")))
                 .isInstanceOfSatisfying(
-                        DittoException.class, e -> assertThat(e.getCode()).isEqualTo("store/backend"))
+                        DittoException.class, e -> assertThat(e.getCode()).isEqualTo("sync/undelivered"))
                 .hasMessageContaining("c2 in cars");
         try (Ditto kept = DittoFactory.create(config)) {
             assertThat(Peers.count(kept, "cars")).isOne();

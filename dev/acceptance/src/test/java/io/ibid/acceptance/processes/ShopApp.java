@@ -165,7 +165,7 @@ final class ShopApp {
                     id -> ditto.getSync().whenSyncedToServer(id).toCompletableFuture());
             if (sync.isCompletedExceptionally()
                     && sync.exceptionNow() instanceof DittoException failure
-                    && failure.getCode().equals("store/backend")) {
+                    && failure.getCode().equals("sync/undelivered")) {
                 syncs.remove(commit.asLong());
             } else if (sync.isDone()) {
                 sync.join();

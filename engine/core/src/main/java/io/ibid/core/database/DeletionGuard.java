@@ -34,7 +34,7 @@ public final class DeletionGuard {
      *
      * @param opener opens the storage, which this method closes
      * @param path the database's location, for the message
-     * @throws IbidException {@code store/backend}, or {@code store/persistence-directory-locked} from the opener
+     * @throws IbidException {@code sync/undelivered}, or {@code store/persistence-directory-locked} from the opener
      */
     public static void requireDelivered(Supplier<Storage> opener, Clock clock, String path) {
         DocumentKey undelivered;
@@ -53,7 +53,7 @@ public final class DeletionGuard {
         }
         if (undelivered != null) {
             throw new IbidException(
-                    ErrorCode.STORE_BACKEND,
+                    ErrorCode.SYNC_UNDELIVERED,
                     "Cannot delete the database in " + path + ": it has work that the server lacks, such as document "
                             + undelivered.id() + " in " + undelivered.collection()
                             + ". Open it and sync until system:undelivered is empty, or call discardStore to delete that work too");

@@ -38,6 +38,8 @@ public enum ErrorCode {
     IO_OPERATION_FAILED("io/operation-failed"),
     IO_PERMISSION_DENIED("io/permission-denied"),
     SYNC_PROTOCOL("sync/protocol"),
+    /** Work has not reached a remote peer, so a wait for it or the deletion of its database has failed. */
+    SYNC_UNDELIVERED("sync/undelivered"),
     TRANSPORT_LISTEN_FAILED("transport/listen-failed"),
     TRANSPORT_IDENTITY_REQUIRED("transport/identity-required"),
     TRANSPORT_TLS_REQUIRED("transport/tls-required"),

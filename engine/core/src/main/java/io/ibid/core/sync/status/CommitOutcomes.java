@@ -43,7 +43,7 @@ public final class CommitOutcomes {
 
         record Failed(String message) implements Outcome {
             public IbidException exception() {
-                return new IbidException(ErrorCode.STORE_BACKEND, message);
+                return new IbidException(ErrorCode.SYNC_UNDELIVERED, message);
             }
         }
     }
