@@ -22,6 +22,8 @@ export function CellEditor({ collection, row, rows, name, typed, onClose }) {
   const [box, input] = [useRef(), useRef()];
   /** Whether the text is being saved, or was saved or discarded. */
   const isSettled = useRef(false);
+  const latest = useRef();
+  latest.current = row;
   const noteId = useId();
 
   function finish(step = 0) {
@@ -31,7 +33,7 @@ export function CellEditor({ collection, row, rows, name, typed, onClose }) {
 
   function fail(error, step) {
     if (error.isOutcomeUnknown) {
-      // The editor closes, because saving again would increment a counter twice.
+      // The editor closes, so that the cell shows whether it has.
       toastError(new Error(`${error.message} The change of ${name} may or may not have taken effect.`));
       finish(step);
     } else if (box.current) {
@@ -48,7 +50,7 @@ export function CellEditor({ collection, row, rows, name, typed, onClose }) {
     isSettled.current = true;
     try {
       const text = input.current.value;
-      const changes = text === type.text ? [] : changesOf(type.row, { ...type.row.document, [name]: type.read(text) });
+      const changes = text === type.text ? [] : changesOf(type.row, { ...type.row.document, [name]: type.read(text) }, latest.current);
       setSaving(true);
       if (changes.length > 0) await saveChanges(collection, opened.key, changes);
       finish(step);

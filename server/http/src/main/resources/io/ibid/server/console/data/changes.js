@@ -7,6 +7,7 @@ import { binaryPaths, hiddenType, isObject, pathText, valueAt } from './rows.js'
  * @property {'set'|'remove'|'increment'} kind
  * @property {string[]} path
  * @property {*} [value] the new value, or the amount of an increment
+ * @property {*} [from] the count to which an increment is meant to be added
  * @property {import('./rows.js').Path[]} [binary] the binary values in `value`
  * @property {string} [type] the type to declare; without it the database chooses
  * @property {string} [replacedType] the field's old type, which must be removed or else stays hidden behind the new one
@@ -33,13 +34,13 @@ export function parseStorable(text) {
 }
 
 function increment(path, type, before, after) {
-  if (isInteger(before) && isInteger(after)) return { kind: 'increment', path, type, value: BigInt(after) - BigInt(before) };
+  if (isInteger(before) && isInteger(after)) return { kind: 'increment', path, type, from: before, value: BigInt(after) - BigInt(before) };
   if (type === 'COUNTER' || typeOf(after) !== 'number') {
     const needed = type === 'COUNTER' ? 'a whole number' : 'a number';
     throw new Error(`${pathText(path)} is a counter and needs ${needed}. To give it another type, remove it first.`);
   }
   const amount = Number(after) - Number(before);
-  return { kind: 'increment', path, type, value: Number.isInteger(amount) ? new Float(amount) : amount };
+  return { kind: 'increment', path, type, from: before, value: Number.isInteger(amount) ? new Float(amount) : amount };
 }
 
 /** Returns the paths at which the value has one of these strings. */
@@ -64,34 +65,40 @@ function binaryAfterEdit(row, path, before, after) {
   return [...kept, ...edited];
 }
 
-function changesOfField(row, path, before, after) {
+function changesOfField(row, latest, path, before, after) {
   if (isEqual(before, after)) return [];
   if (after === undefined) return [{ kind: 'remove', path }];
   if (before === undefined) return [{ kind: 'set', path, value: after }];
   const type = hiddenType(row, path) ?? (isObject(before) ? 'MAP' : 'REGISTER');
-  if (type === 'COUNTER' || type === 'PN_COUNTER') return [increment(path, type, before, after)];
+  if (type === 'COUNTER' || type === 'PN_COUNTER') {
+    const count = valueAt(latest.document, path);
+    return [increment(path, type, typeOf(count) === 'number' ? count : 0, after)];
+  }
+  // A device may have made a counter of the number meanwhile, which a declared register would hide.
+  if (typeOf(before) === 'number' && typeOf(after) === 'number') return [{ kind: 'set', path, value: after }];
   if (type !== 'MAP' && type !== 'ATTACHMENT') {
     return [{ kind: 'set', path, value: after, type: 'REGISTER', binary: binaryAfterEdit(row, path, before, after) }];
   }
   if (!isObject(after)) return [{ kind: 'set', path, value: after, replacedType: type }];
   if (type === 'ATTACHMENT') return [{ kind: 'set', path, value: after, type }];
-  const inner = changesOfFields(row, path, before, after);
+  const inner = changesOfFields(row, latest, path, before, after);
   // A map disappears with its last field, unless it is written as an empty one.
   return Object.keys(after).length === 0 ? [...inner, { kind: 'set', path, value: after, type }] : inner;
 }
 
-function changesOfFields(row, path, before, after) {
+function changesOfFields(row, latest, path, before, after) {
   const names = new Set([...Object.keys(before), ...Object.keys(after)]);
-  return [...names].flatMap((name) => changesOfField(row, [...path, name], fieldOf(before, name), fieldOf(after, name)));
+  return [...names].flatMap((name) => changesOfField(row, latest, [...path, name], fieldOf(before, name), fieldOf(after, name)));
 }
 
 /**
  * @param {import('./rows.js').Row} row as it was when the edit began, so that what others have changed since is not undone
+ * @param {import('./rows.js').Row} latest as the user sees it now. A counter goes from there to the typed number
  * @returns {Change[]}
  * @throws {Error} if the edited document cannot be written
  */
-export function changesOf(row, edited) {
+export function changesOf(row, edited, latest) {
   if (!isObject(edited)) throw new Error('A document is a JSON object.');
   if (!isEqual(row.document._id, edited._id)) throw new Error('The _id of a document cannot be changed. Insert a copy instead.');
-  return changesOfFields(row, [], row.document, edited);
+  return changesOfFields(row, latest, [], row.document, edited);
 }

@@ -13,14 +13,14 @@ import { insertDocuments, saveChanges } from './writes.js';
 const NEW_DOCUMENT = '{\n  \n}';
 
 /** Parses the text and passes it to `read`. Returns `{value}`, or `{problem}` with the message of an error. */
-function useParsed(text, read) {
+function useParsed(text, read, ...dependencies) {
   return useMemo(() => {
     try {
       return { value: read(parseStorable(text)) };
     } catch (error) {
       return { problem: error.message };
     }
-  }, [text]);
+  }, [text, ...dependencies]);
 }
 
 /**
@@ -106,7 +106,7 @@ function ChangeLine({ change: { kind, path, value }, before, isOutdated, current
 export function EditDialog({ collection, opened, latest, onClose }) {
   const original = useMemo(() => stringify(opened.document, 2), [opened]);
   const [text, setText] = useState(original);
-  const { value: changes, problem } = useParsed(text, (edited) => changesOf(opened, edited));
+  const { value: changes, problem } = useParsed(text, (edited) => changesOf(opened, edited, latest ?? opened), latest);
   function changeLine(change) {
     const [before, current] = [opened, latest ?? opened].map((row) => valueAt(row.document, change.path));
     return html`<${ChangeLine} ...${{ change, before, current }} isOutdated=${!isEqual(before, current)} />`;

@@ -1,10 +1,18 @@
 // The statements with which the Data view writes. It edits stored values, so only a new document is subject to the schema.
 import { execute, request } from '../api.js';
 import { quote, UNDECLARED } from '../dql.js';
+import { typeNameOf } from './changes.js';
 import { startsWith } from './rows.js';
 import { Arguments, isDocument, qualified } from './statements.js';
 
 const NOT_WRITTEN = 'Nothing was written: the document has been deleted, or this key may not write it.';
+
+const MAY_BE_COUNTED = 'Nothing was written: a counter has changed, perhaps by your last save. Check its value before you save again.';
+
+const COUNTERS_FOR = { integer: ['COUNTER', 'PN_COUNTER'], float: ['PN_COUNTER'] };
+
+/** The documents whose last save got no response. The next one may repeat its increments. */
+const unconfirmed = new Set();
 
 /** Returns type declarations such as `(a MAP (b REGISTER))` for fields given as `{path, type}`. */
 function declarations(fields) {
@@ -21,8 +29,12 @@ function updateOf(collection, fields) {
   return `${UNDECLARED} UPDATE ${target}`;
 }
 
-/** Writes changes in one transaction, and returns whether the document was written. */
-async function update(collection, key, changes) {
+/**
+ * Writes changes in one transaction, and returns whether the document was written.
+ *
+ * @param {import('./changes.js').Change[]} guarded increments that require their counter to be as the user has seen it
+ */
+async function update(collection, key, changes, guarded = []) {
   const args = new Arguments();
   function clause(keyword, kind, operation) {
     const parts = changes.filter((change) => change.kind === kind).map((change) => qualified(collection, change.path) + operation(change));
@@ -33,8 +45,22 @@ async function update(collection, key, changes) {
     clause('APPLY', 'increment', ({ type, value }) => ` ${type === 'COUNTER' ? 'INCREMENT' : 'PN_INCREMENT'} BY ${args.add(value)}`) +
     clause('SET', 'set', ({ value, binary }) => ` = ${args.add(value, binary)}`) +
     clause('UNSET', 'remove', () => '') +
-    ` WHERE ${isDocument(collection, key, args)}`;
+    ` WHERE ${isDocument(collection, key, args)}` +
+    guarded.map(({ path, from }) => ` AND coalesce(${qualified(collection, path)}, 0) = ${args.add(from)}`).join('');
   return (await execute(statement, args.values)).mutatedDocumentIds.length > 0;
+}
+
+/** As `update`, but throws if nothing is written, and repeats no increment of a save whose response was lost. */
+async function updateOnce(collection, key, changes) {
+  const document = `${quote(collection)} ${key}`;
+  const guarded = unconfirmed.has(document) ? changes.filter(({ kind }) => kind === 'increment') : [];
+  try {
+    if (!(await update(collection, key, changes, guarded))) throw new Error(guarded.length > 0 ? MAY_BE_COUNTED : NOT_WRITTEN);
+  } catch (error) {
+    if (error.isOutcomeUnknown) unconfirmed.add(document);
+    throw error;
+  }
+  unconfirmed.delete(document);
 }
 
 /**
@@ -48,7 +74,7 @@ export async function saveChanges(collection, key, changes) {
   const first = changes.filter((change) => !emptiedMaps.includes(change));
   const oldValues = changes.filter(({ replacedType }) => replacedType).map(({ path, replacedType }) => ({ kind: 'remove', path, type: replacedType }));
   const second = [...emptiedMaps, ...oldValues];
-  if (!(await update(collection, key, first))) throw new Error(NOT_WRITTEN);
+  await updateOnce(collection, key, first);
   if (second.length > 0) await update(collection, key, second);
 }
 
@@ -62,11 +88,14 @@ export async function chooseValue(collection, key, { path, values }, chosen) {
   const each = `\`~each\` IN siblings(${field})`;
   const isChosen = ['author', 'time', 'type'].map((name) => `\`~each\`.${name} = ${args.add(chosen[name])}`).join(' AND ');
   const where = `WHERE ${isDocument(collection, key, args)} AND ANY ${each} SATISFIES ${isChosen} END`;
+  const value = `(ARRAY \`~each\`.value FOR ${each} WHEN ${isChosen} END)[0]`;
   const otherTypes = new Set(values.map(({ type }) => type).filter((type) => type !== chosen.type));
+  // A counter and its plain number are removed together, so the counter takes the number instead.
+  const counter = chosen.type === 'REGISTER' && COUNTERS_FOR[typeNameOf(chosen.value)]?.find((type) => otherTypes.has(type));
+  otherTypes.delete(counter);
   const statements = [...otherTypes].map((type) => `${updateOf(collection, [{ path, type }])} UNSET ${field} ${where}`);
-  if (values.some((other) => other !== chosen && other.type === chosen.type)) {
-    const value = `(ARRAY \`~each\`.value FOR ${each} WHEN ${isChosen} END)[0]`;
-    statements.push(`${updateOf(collection, [{ path, type: chosen.type }])} SET ${field} = ${value} ${where}`);
+  if (counter || values.some((other) => other !== chosen && other.type === chosen.type)) {
+    statements.push(`${updateOf(collection, [{ path, type: counter || chosen.type }])} SET ${field} = ${value} ${where}`);
   }
   for (const statement of statements) {
     const { mutatedDocumentIds } = await execute(statement, args.values);
