@@ -3,6 +3,7 @@ package io.ibid.transfer;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.list.StoredList;
 import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
@@ -139,6 +140,13 @@ final class TypedSource implements EntrySource {
         /** Returns the stored map of a list, which an export has already. */
         private Value storedList(Value value) {
             if (value instanceof Value.Array array) {
+                for (Value element : array.elements()) {
+                    if (element instanceof Value.Struct object
+                            && !(object.get("_id") instanceof Value.Text)
+                            && !AttachmentToken.is(object)) {
+                        throw failure("has an object without a string _id, which a LIST needs");
+                    }
+                }
                 try {
                     return StoredList.mapOf(new Path(path), array);
                 } catch (IbidException invalid) {

@@ -49,7 +49,7 @@ class RoundTripTest {
         try (TestDatabase db = new TestDatabase(folder)) {
             db.run("ALTER SYSTEM SET schema = 'COLLECTION a (l LIST); COLLECTION b (l LIST)'");
             db.run(
-                    "INSERT INTO a DOCUMENTS ({'_id': 1, 'l': [{'_id': 'x.y'}, 'b', {}, [1], NULL, {'_id': '0'}]}), ({'_id': 2, 'l': []})");
+                    "INSERT INTO a DOCUMENTS ({'_id': 1, 'l': [{'_id': 'x.y'}, 'b', [1], NULL, {'_id': '0'}]}), ({'_id': 2, 'l': []})");
             db.run("UPDATE a SET l = array_move(l, 'x.y', NULL)");
             db.importFile(
                     db.export("a", name), name.endsWith("sv") ? TestDatabase.typed("b") : ImportOptions.into("b"));

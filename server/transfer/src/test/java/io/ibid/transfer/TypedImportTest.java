@@ -101,18 +101,31 @@ class TypedImportTest {
     void an_array_becomes_a_declared_list_and_a_repeated_import_does_not_double_it() throws IOException {
         for (int i = 0; i < 2; i++) {
             importText(
-                    "{'_id':1,'l':[{'_id':'z','n':2},{},{}]}",
+                    "{'_id':1,'l':[{'_id':'z','n':2},1,1]}",
                     null,
                     "--declare=l LIST (n COUNTER)",
                     "--on-conflict=update");
         }
-        assertThat(db.run("SELECT l FROM COLLECTION " + collection + " (l LIST (n COUNTER))"))
+        assertThat(db.run("SELECT l FROM COLLECTION " + collection + " (l LIST)"))
                 .map(Json::write)
-                .containsExactly("{'l':[{'_id':'z','n':2},{},{}]}".replace('\'', '"'));
+                .containsExactly("{'l':[{'_id':'z','n':2},1,1]}".replace('\'', '"'));
+        assertThat(db.run("SELECT siblings(l.z.`value`.n)[0].type AS type FROM " + collection))
+                .map(Json::write)
+                .containsExactly("{\"type\":\"COUNTER\"}");
         assertThatThrownBy(() -> importText("{'_id':2,'l':[{'_id':'a'},{'_id':'a'}]}", null, "--declare=l LIST"))
                 .hasMessageContaining("two elements with the _id");
         assertThatThrownBy(() -> importText("{'l':1}", null, "--declare=l LIST"))
                 .hasMessageContaining("LIST needs an array");
+        assertThatThrownBy(() -> importText("{'_id':3,'l':[{}]}", null, "--declare=l LIST"))
+                .hasMessageContaining("without a string _id");
+    }
+
+    @Test
+    void an_import_without_declarations_sets_a_stored_counter() throws IOException {
+        db.run("INSERT INTO COLLECTION " + collection + " (stock COUNTER) DOCUMENTS ({'_id': 1, 'stock': 10})");
+        importText("{'_id':1,'stock':50}", null, "--on-conflict=update");
+        db.run("UPDATE COLLECTION " + collection + " (stock COUNTER) APPLY stock INCREMENT BY -1");
+        assertThat(db.run("SELECT stock FROM " + collection)).map(Json::write).containsExactly("{\"stock\":49}");
     }
 
     @Test

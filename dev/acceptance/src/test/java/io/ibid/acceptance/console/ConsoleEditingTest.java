@@ -90,7 +90,7 @@ class ConsoleEditingTest {
         assertThat(data.rows("SELECT parts.*, MISSING photo FROM parts"))
                 .isEqualTo("[{'_id':{'shop':9007199254740993},'blobs':['AQID','second'],'emptied':{},'flattened':null,"
                         + "'name':'nut','owner':'bob','ratio':3.0,'serial':9007199254740995,"
-                        + "'size':{'added':1,'box':{'b':2},'mm':8},'stock':113,'untouched':1,'weight':2.0}]");
+                        + "'size':{'added':1,'box':{'b':2},'mm':8},'stock':13,'untouched':1,'weight':2.0}]");
         assertThat(data.rows("SELECT field_types(parts) FROM parts")).isEqualTo(types);
         assertThat(data.rows("SELECT siblings(untouched), siblings(photo), siblings(size.mm) FROM parts"))
                 .isEqualTo(untouched);
@@ -168,6 +168,8 @@ class ConsoleEditingTest {
 
             browser.awaitText("This may or may not have taken effect");
             browser.awaitText("is now 13");
+            browser.press("Save");
+            browser.awaitText("Saved 1 change");
             assertThat(data.rows("SELECT n FROM tallies")).isEqualTo("[{'n':13}]");
             browser.leavePage();
         }

@@ -141,7 +141,7 @@ class ConsoleGridTest {
 
         assertThat(data.rows("SELECT parts.*, MISSING file, map.n AS map FROM parts ORDER BY _id"))
                 .isEqualTo(
-                        "[{'_id':1,'big':9223372036854775807,'blob':'BAUG','count':113,'done':true,'float':3.0,"
+                        "[{'_id':1,'big':9223372036854775807,'blob':'BAUG','count':13,'done':true,'float':3.0,"
                                 + "'map':2,'register':{'a':2.0,'key':'BAUG'},'text':'42'},{'_id':2,'count':8,'float':5.0,'text':'007'}]");
         assertThat(data.rows("SELECT field_types(parts) FROM parts WHERE _id = 1"))
                 .isEqualTo(types);

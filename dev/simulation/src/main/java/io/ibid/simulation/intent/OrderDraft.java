@@ -121,7 +121,9 @@ final class OrderDraft {
         if (app != OrderApp.OLD) {
             return enter("position", position.with("floor", Value.of(serial)));
         }
+        replacesHiddenValues |= object(stored.get("position")).indexOf("floor") >= 0;
         String clause = enter("position", position);
+        // If the write is accepted, it must have kept the hidden floor.
         intent.entered.put(
                 "position",
                 position.with("floor", object(stored.get("position")).get("floor")));

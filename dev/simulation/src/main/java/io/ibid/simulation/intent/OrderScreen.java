@@ -132,7 +132,7 @@ final class OrderScreen {
             effective.addAll(meant);
         } else if (mayBeRejected
                 && error.startsWith("QUERY_EVALUATION")
-                && error.contains("rows")
+                && (error.contains("rows") || error.contains("position.floor"))
                 && error.contains("#undeclared")) {
             history.transcript.add("    error: " + error);
         } else {

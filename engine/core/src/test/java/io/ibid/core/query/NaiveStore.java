@@ -175,6 +175,7 @@ final class NaiveStore {
     // ---- UPDATE
 
     Outcome update(Command.Update update, List<Value> ids, boolean strict) {
+        NaiveFields.require(update.save() == null || !ids.isEmpty(), "a document to save");
         time++;
         List<Command.FieldDefinition> definitions = update.target().collection().definitions();
         NaiveFields fields = new NaiveFields(definitions, strict, time);

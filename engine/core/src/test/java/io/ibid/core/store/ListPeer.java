@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.list.StoredList;
 import io.ibid.core.query.Schemas;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.data.ResultRow;
@@ -14,6 +15,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +89,14 @@ final class ListPeer {
 
     ListPeer insert(String items) {
         run("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': " + items + "})");
+        return this;
+    }
+
+    /** Stores a list as release 0.6.0 did, which accepted objects without an id. */
+    ListPeer insertOldList(String items) {
+        Value.Array array = (Value.Array) Json.parse(items.replace('\'', '"'));
+        raw("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': " + Json.write(StoredList.mapOf(Path.of("items"), array))
+                + "})");
         return this;
     }
 

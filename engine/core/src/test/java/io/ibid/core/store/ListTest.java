@@ -142,7 +142,7 @@ class ListTest {
         assertThat(one.written(upsert.formatted(ABC, "UPDATE"))).containsExactly("");
         assertThat(one.written(
                         upsert.formatted("[{'_id': 'c', 'n': 2}, {'_id': 'a'}, {'_id': 'b'}]", "UPDATE_LOCAL_DIFF")))
-                .containsExactly("", "items.c.moved", "items.c.value.n");
+                .containsExactly("items.c.moved", "items.c.value.n");
         one.run(upsert.formatted("[]", "UPDATE"));
         assertThat(one.items()).isEqualTo("[]");
         one.run("DELETE FROM c WHERE _id = 1");
@@ -183,7 +183,11 @@ class ListTest {
     @ValueSource(strings = {"LIST", "ARRAY"})
     void an_update_cannot_name_an_element_if_no_object_has_an_id(String kind) {
         declare(kind + " (id STRING, n INTEGER)");
-        one.insert("[{'id': 'x'}]");
+        if (kind.equals("LIST")) {
+            one.insertOldList("[{'id': 'x'}]");
+        } else {
+            one.insert("[{'id': 'x'}]");
+        }
         for (String call : List.of(
                 "array_update(items, 'x', {'n': 1})", "array_delete(items, 'x')", "array_move(items, 'x', NULL)")) {
             assertFails("UPDATE c SET items = " + call, "Give each element a string _id");
@@ -264,11 +268,14 @@ class ListTest {
 
     @Test
     void a_register_inside_an_element_keeps_its_undeclared_fields() {
-        declare("LIST (spot REGISTER (x NUMBER))");
-        one.raw(
-                "INSERT INTO COLLECTION c (items LIST (spot REGISTER)) DOCUMENTS ({'_id': 1, 'items': [{'_id': 'a', 'spot': {'x': 1, 'y': 1}}]})");
-        one.set("array_update(items, 'a', {'spot': {'x': 2}})");
-        assertThat(one.raw("SELECT items.a.`value`.spot FROM c")).isEqualTo("{'x':2,'y':1}");
+        declare("LIST (n INTEGER, spot REGISTER (x INTEGER))");
+        one.raw("""
+                INSERT INTO COLLECTION c (items LIST (spot REGISTER))
+                DOCUMENTS ({'_id': 1, 'items': [{'_id': 'a', 'spot': {'x': 1, 'y': 1}}]})""");
+        assertFails(
+                "UPDATE c SET items = array_update(items, 'a', {'spot': {'x': 2}})", "cannot see items.a.value.spot.y");
+        one.set("array_update(items, 'a', {'n': 2})");
+        assertThat(one.raw("SELECT items.a.value.spot FROM c")).isEqualTo("{'x':1,'y':1}");
     }
 
     @Test
@@ -315,6 +322,22 @@ class ListTest {
                     .formatted(policy, policy));
             assertThat(one.ids()).isEqualTo(policy);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "UPDATE c SET items = array_append(items, {'x': 1})",
+                "UPDATE c SET items = [{'_id': NULL}]",
+                "UPDATE c SET items = [{'_id': 7}]",
+                "INSERT INTO c DOCUMENTS ({'_id': 2, 'items': [{'id': 'a'}]})",
+                "INSERT INTO c INITIAL DOCUMENTS ({'_id': 2, 'items': [{}]})"
+            })
+    void an_object_without_a_string_id_is_not_added(String statement) {
+        declare("LIST");
+        one.insert(ABC);
+        assertThatThrownBy(() -> one.run(statement)).hasMessageContainingAll("needs a string _id", "ARRAY");
+        assertThat(one.ids()).isEqualTo("abc");
     }
 
     @Test
@@ -468,7 +491,7 @@ class ListTest {
                 for (int i = random.nextInt(9); i > 0; i--) {
                     String value = values.get(random.nextInt(values.size()));
                     elements.add(
-                            random.nextBoolean()
+                            random.nextBoolean() && !value.startsWith("{")
                                     ? value
                                     : "{'_id': '%s', 'f%d': %s}"
                                             .formatted("k".repeat(i - 1), random.nextInt(2), value));

@@ -88,10 +88,6 @@ class SaveTest {
             LIST | MISSING | [A] | MISSING | [A] |
             LIST | ['x','y'] | ['y','z'] | ['x','y','x'] | ['y','z','x'] |
             LIST | ['x'] | [] | ['x','x'] | ['x'] |
-            LIST | [{'x':1,'y':null}] | [] | [{'x':1}] | [] |
-            LIST | [{'n':0,'x':1}] | [] | [{'x':1}] | [] |
-            LIST | [{'x':1}] | [{'n':0,'x':1}] | [{'x':1}] | [{'n':0,'x':1}] |
-            LIST | [{'x':1}] | [{'x':2}] | [{'x':3}] | [{'x':2},{'x':3}] | items
             LIST (n COUNTER) | [A{'n':1}] | [A{'n':2}] | [A{'n':2}] | [A{'n':3}] |
             LIST (n COUNTER) | [] | [A{'n':2},B] | [A{'n':2}] | [A{'n':2},B] |
             LIST (n COUNTER) | [] | [A{'n':2}] | [A{'n':3}] | [A{'n':2}] | items["A"].n
@@ -108,6 +104,21 @@ class SaveTest {
                 .hasSize(conflict == null ? 0 : 1)
                 .allMatch(warning -> warning.contains("`: " + conflict + " has changed since it was read"));
         assertThat(peer.items()).isEqualTo(elements(result));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[{'x':1,'y':null}]", "[{'n':0,'x':1}]"})
+    void a_save_removes_an_old_element_without_an_id(String read) {
+        ListPeer peer = new ListPeer(1, "LIST").insertOldList("[{'x':1}]");
+        peer.run(save(read, "[]"));
+        assertThat(peer.items()).isEqualTo("[]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[{'x':2}]", "[{'n':0,'x':1}]"})
+    void a_save_cannot_edit_an_old_element_without_an_id(String edited) {
+        ListPeer peer = new ListPeer(1, "LIST").insertOldList("[{'x':1}]");
+        assertThatThrownBy(() -> peer.run(save("[{'x':1}]", edited))).hasMessageContaining("needs a string _id");
     }
 
     @ParameterizedTest

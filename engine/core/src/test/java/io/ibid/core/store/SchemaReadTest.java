@@ -1,6 +1,7 @@
 package io.ibid.core.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.query.Schemas;
 import io.ibid.core.query.data.IndexRows;
@@ -128,12 +129,18 @@ class SchemaReadTest {
 
     @Test
     void no_failure_reveals_the_hidden_values_of_an_unreadable_document() {
-        stored("INSERT INTO c DOCUMENTS ({'_id': 1, 'r': 'a', 'os': [{'a': 1, 'z': 3}]})");
+        stored("INSERT INTO c DOCUMENTS ({'_id': 1, 'r': 'a', 'os': [{'a': 1, 'z': 3}]}), ({'_id': 2, 'r': 'a'})");
         store.permitted = id -> false;
         store.mayWriteAll = true;
-        assertThat(declared(
-                        "INSERT INTO c DOCUMENTS ({'_id': 1, 'r': 'a', 'os': [{'a': 2}]}) ON ID CONFLICT DO UPDATE"))
-                .isEmpty();
+        String upsert = "INSERT INTO c DOCUMENTS ({'_id': %d, 'r': 'b', %s}) ON ID CONFLICT DO UPDATE";
+        for (int id : List.of(1, 2)) {
+            for (String field : List.of("'os': [{'a': 2}]", "'o': {'a': 2}")) {
+                assertThatThrownBy(() -> declared(upsert.formatted(id, field)))
+                        .hasMessageContaining("in a document that the credential may not read");
+            }
+            assertThat(declared(upsert.formatted(id, "'m': {'a': 2}"))).isEmpty();
+        }
+        assertThat(declared(upsert.formatted(3, "'os': [{'a': 2}]"))).isEmpty();
     }
 
     @Test
@@ -145,8 +152,8 @@ class SchemaReadTest {
         assertThat(declared(save + "UPDATE RETURNING _id")).hasSize(1);
         assertThat(stored("SELECT * FROM c")).containsExactly(whole);
 
-        declared("UPDATE c SET o = {'a': 5}, os = [{'a': 6}, {'a': 1}] WHERE _id = 1");
-        assertThat(stored("SELECT o, os FROM c")).containsExactly("{'o':{'a':5,'z':2},'os':[{'a':6},{'a':1,'z':3},4]}");
+        declared("UPDATE c SET o = {'a': 1}, os = [{'a': 6}, {'a': 1}] WHERE _id = 1");
+        assertThat(stored("SELECT o, os FROM c")).containsExactly("{'o':{'a':1,'z':2},'os':[{'a':6},{'a':1,'z':3},4]}");
     }
 
     @Test

@@ -167,7 +167,7 @@ class SearchBoxTest {
 
         store.options = store.options.withSchema(Schemas.parse("COLLECTION c (name STRING, lines LIST (name STRING))"));
         Statement.prepare("CREATE FULLTEXT INDEX declared ON c (lines.name)", store.options);
-        store.run("UPDATE c SET lines = array_append(lines, {'name': 'pump'})", "");
+        store.run("UPDATE c SET lines = array_append(lines, {'_id': 'p', 'name': 'pump'})", "");
         for (String field : List.of("lines", "lines.name", "[name, lines.name]")) {
             assertThat(ids("c", "MATCH(" + field + ", :q)", "valve pump")).containsExactly("1");
         }

@@ -3,6 +3,7 @@ package io.ibid.server.api;
 import io.ibid.core.auth.Rules;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.list.StoredList;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.legacy.LegacySelection;
@@ -102,10 +103,27 @@ record LegacyTransaction(TransactionScope scope, Job job, DeclaredSchema schema)
     private Value.Struct upsert(LegacyCommand.Upsert upsert) {
         // The statement's own definitions would override the schema.
         SortedMap<Path, FieldType> types =
-                schema.collections().containsKey(upsert.collection()) ? new TreeMap<>() : upsert.types();
+                schema.collections().containsKey(upsert.collection()) ? new TreeMap<>() : withStoredCounters(upsert);
         List<Value> ids =
                 write(LegacyWrites.upsert(upsert.collection(), types), operands(Value.MISSING, upsert.document()));
         return Value.Struct.of(Map.of("method", Value.of("upsert"), "id", ids.getFirst()));
+    }
+
+    /** This API has one kind of counter, which stands for a stored COUNTER too. */
+    private SortedMap<Path, FieldType> withStoredCounters(LegacyCommand.Upsert upsert) {
+        SortedMap<Path, FieldType> types = new TreeMap<>(upsert.types());
+        Value id = upsert.document().get("_id");
+        if (types.containsValue(FieldType.PN_COUNTER)
+                && !(id instanceof Value.Missing)
+                && job.principal().permissions().read().covers(upsert.collection(), DocumentId.of(id))) {
+            LegacySelection one = LegacySelection.of(upsert.collection(), id);
+            for (ResultRow row : read(one.select(), one.arguments())) {
+                TypedDocument stored = new TypedDocument(row);
+                types.replaceAll((path, type) ->
+                        type.isCounter() && stored.type(path) == FieldType.COUNTER ? FieldType.COUNTER : type);
+            }
+        }
+        return types;
     }
 
     private record Counts(long written, long denied) {
@@ -164,6 +182,14 @@ record LegacyTransaction(TransactionScope scope, Job job, DeclaredSchema schema)
         boolean isCounter = before == FieldType.COUNTER || before == FieldType.PN_COUNTER;
         if (change.method() == Method.INCREMENT && before != null && !isCounter) {
             throw rejected(change, id, "it is not a counter; use replaceWithCounter first");
+        }
+        boolean keepsType = (isCounter && Objects.requireNonNull(before).asCount(change.value()) != null)
+                || (before == FieldType.MAP
+                        && change.value() instanceof Value.Array
+                        && StoredList.resembles(document.get(field)));
+        if (change.method() == Method.SET && keepsType) {
+            write(LegacyWrites.set(collection, field), operands(id, change.value()));
+            return;
         }
         // Without the removal, an object would merge into the old map, and a new counter would continue the old one.
         boolean overwritesRegister = change.method() == Method.SET && before == FieldType.REGISTER;

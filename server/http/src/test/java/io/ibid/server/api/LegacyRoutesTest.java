@@ -165,6 +165,21 @@ class LegacyRoutesTest {
     }
 
     @Test
+    void a_write_keeps_a_stored_counter_and_a_stored_list() {
+        server.execute("INSERT INTO COLLECTION stock (n COUNTER, l LIST) DOCUMENTS ({'_id': 1, 'n': 10, 'l': ['a']})");
+        String stored = "{'statement':'SELECT n, l FROM COLLECTION stock (n COUNTER, l LIST)'}";
+
+        update("stock", "{'method':'set','path':'n','value':20}, {'method':'set','path':'l','value':['b']}");
+        assertThat(post("execute", stored)).contains("{'l':['b'],'n':20}");
+        upsert("stock", "{'_id':1,'n':30,'l':['c']}", "{}");
+        assertThat(post("execute", stored)).contains("{'l':['c'],'n':30}");
+        upsert("stock", "{'_id':1,'n':40}", "{'n':'counter'}");
+        assertThat(post("execute", stored)).contains("'n':40}");
+        post("execute", "{'statement':'UPDATE stock SET n = 50'}");
+        assertThat(post("execute", stored)).contains("'n':50}");
+    }
+
+    @Test
     void the_commands_of_a_request_are_one_transaction() {
         String insert = "{'method':'upsert','collection':'atomic','id':1,'value':{'n':1}},";
         String count = "{'collection':'atomic','query':'true'}";

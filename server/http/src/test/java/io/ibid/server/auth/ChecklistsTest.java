@@ -121,7 +121,7 @@ final class ChecklistsTest {
         ben.await(TEXTS, "[{t:[hose,pump]}]");
         assertThat(ben.run("SELECT _id FROM checks WHERE MATCH(items.text, 'leak')"))
                 .isEqualTo("[]");
-        ben.deliver("UPDATE checks SET items = array_append(items, {'text': 'seal'}) WHERE _id = 1");
+        ben.deliver("UPDATE checks SET items = array_append(items, {'_id': 'seal', 'text': 'seal'}) WHERE _id = 1");
         assertThat(server.call("GET", "/api/v5/unreferenced-attachments", null).body())
                 .contains(removed)
                 .doesNotContain(kept);

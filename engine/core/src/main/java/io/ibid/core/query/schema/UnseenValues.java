@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Rejects a write that would drop a stored value which its statement cannot see. Stateless. */
 public final class UnseenValues {
@@ -66,21 +67,39 @@ public final class UnseenValues {
 
     /** Fails with the path of the first part of a stored value that the statement does not see. */
     public static void requireNone(String path, Value stored, Value seen) {
+        String hidden = firstUnseen(path, stored, seen);
+        if (hidden != null) {
+            throw wouldDrop(hidden);
+        }
+    }
+
+    private static @Nullable String firstUnseen(String path, Value stored, Value seen) {
+        String hidden = null;
         if (seen instanceof Value.Missing && !(stored instanceof Value.Missing)) {
-            throw wouldDrop(path);
+            hidden = path;
         } else if (stored instanceof Value.Struct fields && seen instanceof Value.Struct visible) {
-            for (int i = 0; i < fields.size(); i++) {
-                requireNone(path + "." + fields.name(i), fields.value(i), visible.get(fields.name(i)));
+            for (int i = 0; hidden == null && i < fields.size(); i++) {
+                hidden = firstUnseen(path + "." + fields.name(i), fields.value(i), visible.get(fields.name(i)));
             }
         } else if (stored instanceof Value.Struct map && seen instanceof Value.Array) {
-            requireNone(path, StoredList.of(map).toArray(View::toValue), seen);
+            hidden = firstUnseen(path, StoredList.of(map).toArray(View::toValue), seen);
         } else if (stored instanceof Value.Array(List<Value> all) && seen instanceof Value.Array(List<Value> visible)) {
-            if (all.size() > visible.size()) {
-                throw wouldDrop("an element of " + path);
+            hidden = all.size() > visible.size() ? "an element of " + path : null;
+            for (int i = 0; hidden == null && i < all.size(); i++) {
+                hidden = firstUnseen(path + "[" + i + "]", all.get(i), visible.get(i));
             }
-            for (int i = 0; i < all.size(); i++) {
-                requireNone(path + "[" + i + "]", all.get(i), visible.get(i));
-            }
+        }
+        return hidden;
+    }
+
+    /** Fails if a changed register would keep a part that its statement cannot see, and has therefore not adjusted. */
+    public static void requireNoneInRegister(String path, Value written, Value given) {
+        String hidden = firstUnseen(path, written, given);
+        if (hidden != null) {
+            throw new IbidException(
+                    ErrorCode.QUERY_EVALUATION,
+                    "The register " + path + " is written as a whole, but this statement cannot see " + hidden
+                            + ". Declare that value, or read and write with the directive #undeclared");
         }
     }
 

@@ -272,6 +272,9 @@ public final class Transaction implements Target {
 
     /** Writes a document over a visible one, and returns whether that has written anything. */
     private boolean upsert(Pending pending, Record record, Value.Struct given, Typing typing, Conflict policy) {
+        if (!typing.mayRead()) {
+            new HiddenParts(typing).requireNonePossible(given);
+        }
         Row row = record.row(typing);
         Value.Struct document =
                 (Value.Struct) new HiddenParts(typing).keep(Path.ROOT, WholeFloats.keep(given, row), row);

@@ -1,8 +1,11 @@
 package io.ibid.core.store.record;
 
+import static io.ibid.core.query.save.CopyValues.withoutNulls;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
-import io.ibid.core.query.save.CopyValues;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeFilter;
 import io.ibid.core.query.schema.ShapeKind;
@@ -23,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps what a declaration hides inside a register, which is written as a whole. A field is recognized by its name, and
- * an element by its unique {@code _id} or by being unchanged. If that does not suffice, the write fails. Immutable.
+ * an element by its unique {@code _id} or by being unchanged. If that does not suffice, the write fails. So does a
+ * change of an object that is a register, because its fields must agree. Immutable.
  */
 public record HiddenParts(Typing typing) {
     private static final int NONE = -1;
@@ -34,6 +38,45 @@ public record HiddenParts(Typing typing) {
             return row.record.guarded(() -> inField(path, given, row));
         }
         return given;
+    }
+
+    /**
+     * Fails if an upsert of an unreadable document assigns a value whose stored form may have hidden parts. It does so
+     * whatever is stored, because the failure would otherwise reveal those parts.
+     */
+    public void requireNonePossible(Value.Struct document) {
+        FieldShape shape = typing.shape();
+        if (shape != null) {
+            requireNonePossible(Path.ROOT, document.with(FieldShape.ID, Value.MISSING), shape);
+        }
+    }
+
+    private static void requireNonePossible(Path map, Value.Struct fields, FieldShape shape) {
+        for (int i = 0; i < fields.size(); i++) {
+            FieldShape field = shape.child(fields.name(i));
+            if (field == null || !isContainer(fields.value(i))) {
+                continue;
+            }
+            Path path = map.child(fields.name(i));
+            if (field.kind() == ShapeKind.MAP && fields.value(i) instanceof Value.Struct inner) {
+                requireNonePossible(path, inner, field);
+            } else if (mayHideParts(path, field)) {
+                throw new IbidException(
+                        ErrorCode.PERMISSION_DENIED,
+                        "Cannot replace " + path + " in a document that the credential may not read, because that could"
+                                + " drop values which the schema hides; let the credential read it, or use DO NOTHING");
+            }
+        }
+    }
+
+    /** The hidden elements of a top-level array of scalars always stay. A nested array may be hidden with its object. */
+    private static boolean mayHideParts(Path path, FieldShape field) {
+        FieldShape element = field.element();
+        return switch (field.kind()) {
+            case LIST, OBJECT -> true;
+            case ARRAY -> path.depth() > 1 || (element != null && (element.isObject() || element.element() != null));
+            default -> false;
+        };
     }
 
     private Value inField(Path path, Value given, ShapedRow row) {
@@ -57,7 +100,7 @@ public record HiddenParts(Typing typing) {
             return kept.build();
         }
         return stored.fieldType() == FieldType.REGISTER
-                ? inRegister(path.toString(), given, stored.toValue(), row.field(path), shape)
+                ? ofRegister(path.toString(), given, stored.toValue(), row.field(path), shape)
                 : given;
     }
 
@@ -67,7 +110,15 @@ public record HiddenParts(Typing typing) {
      * @param given MISSING for an omitted field
      * @param seen what the statement sees of {@code stored}
      */
-    Value inRegister(String path, Value given, Value stored, Value seen, @Nullable FieldShape shape) {
+    Value ofRegister(String path, Value given, Value stored, Value seen, @Nullable FieldShape shape) {
+        Value written = inRegister(path, given, stored, seen, shape);
+        if (given instanceof Value.Struct && ValueOrder.compare(withoutNulls(written), withoutNulls(stored)) != 0) {
+            UnseenValues.requireNoneInRegister(path, withoutNulls(written), withoutNulls(given));
+        }
+        return written;
+    }
+
+    private Value inRegister(String path, Value given, Value stored, Value seen, @Nullable FieldShape shape) {
         if (seen.equals(stored)) {
             return given;
         }
@@ -122,9 +173,7 @@ public record HiddenParts(Typing typing) {
             }
             former.add(new FormerElement(() -> old, seen, targets[i] != NONE || isMisfit));
         }
-        if (typing.mayRead()) {
-            UnseenValues.requireCertainRemovals(path, former, added);
-        }
+        UnseenValues.requireCertainRemovals(path, former, added);
         List<Value> kept = new ArrayList<>(followers.getOrDefault(NONE, List.of()));
         for (int i = 0; i < written.size(); i++) {
             kept.add(written.get(i));
@@ -138,7 +187,7 @@ public record HiddenParts(Typing typing) {
         Map<Value, ArrayDeque<Integer>> byValue = new TreeMap<>(ValueOrder.TOTAL);
         Map<Value, Integer> byId = new TreeMap<>(ValueOrder.TOTAL);
         for (int i = 0; i < stored.size(); i++) {
-            byValue.computeIfAbsent(CopyValues.withoutNulls(filtered.get(i)), seen -> new ArrayDeque<>(1))
+            byValue.computeIfAbsent(withoutNulls(filtered.get(i)), seen -> new ArrayDeque<>(1))
                     .add(i);
             Value id = UnseenValues.idOf(stored.get(i));
             byId.put(id, id instanceof Value.Missing || byId.containsKey(id) ? NONE : i);
@@ -147,7 +196,7 @@ public record HiddenParts(Typing typing) {
         Arrays.fill(targets, NONE);
         List<Integer> changed = new ArrayList<>();
         for (int i = 0; i < given.size(); i++) {
-            ArrayDeque<Integer> equal = byValue.get(CopyValues.withoutNulls(given.get(i)));
+            ArrayDeque<Integer> equal = byValue.get(withoutNulls(given.get(i)));
             if (equal == null || equal.isEmpty()) {
                 changed.add(i);
             } else {

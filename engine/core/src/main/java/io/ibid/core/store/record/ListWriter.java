@@ -116,6 +116,7 @@ final class ListWriter {
             requireCertainRemovals(path, shown, removals, writes, isSeen);
             discards.accept(TypedFields.REMOVED_ELEMENTS + path);
         }
+        writes.stream().filter(write -> write.before() == null).forEach(write -> requireId(path, shape, write.value()));
         if (out instanceof Edit edit) {
             stored.remains().forEach(key -> edit.unset(openEntry(path, key), null));
         }
@@ -131,15 +132,28 @@ final class ListWriter {
         }
     }
 
+    /** An object without an id is matched by its value, so two concurrent edits would leave two elements. */
+    private static void requireId(Path list, FieldShape shape, Value added) {
+        FieldShape element = shape.element();
+        FieldShape id = element == null ? null : element.child(FieldShape.ID);
+        boolean mayHaveId = id == null || id.kind().accepts(Value.of(""));
+        if (mayHaveId
+                && added instanceof Value.Struct object
+                && !(object.get(FieldShape.ID) instanceof Value.Text)
+                && !AttachmentToken.is(object)) {
+            throw new IbidException(
+                    ErrorCode.QUERY_EVALUATION,
+                    "An object in the LIST " + list
+                            + " needs a string _id, by which its edits merge. Give it one, such as a UUID, or declare the field as ARRAY");
+        }
+    }
+
     private void requireCertainRemovals(
             Path path,
             List<ListDifference.Shown> shown,
             Set<String> removals,
             List<ListDifference.ElementWrite> writes,
             boolean isSeen) {
-        if (!typing.mayRead()) {
-            return;
-        }
         List<UnseenValues.FormerElement> former = new ArrayList<>(shown.size());
         for (ListDifference.Shown element : shown) {
             former.add(new UnseenValues.FormerElement(
@@ -249,7 +263,7 @@ final class ListWriter {
                     path,
                     type,
                     stored != null && type == FieldType.REGISTER && stored.fieldType() == type
-                            ? new HiddenParts(typing).inRegister(path.toString(), given, stored.toValue(), seen, shape)
+                            ? new HiddenParts(typing).ofRegister(path.toString(), given, stored.toValue(), seen, shape)
                             : given);
         }
     }
