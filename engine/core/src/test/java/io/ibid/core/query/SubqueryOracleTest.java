@@ -34,9 +34,9 @@ class SubqueryOracleTest {
     private static final int QUERIES = 20;
     private static final int MUTATIONS = 4;
 
-    /** A mutation must fail if a name without an alias occurs only in an outer collection. */
+    /** A mutation must fail if a name without an alias occurs only in an outer collection, or a link nowhere. */
     private static final Pattern FORGOTTEN_ALIAS = Pattern.compile(
-            "no document of (?<own>[ce]) has the field (?<field>[a-z_.]+), but one of (?<outer>[ce]) has");
+            "no document of (?<own>[ce]) has the field (?<field>[a-z_.]+)(, but one of (?<outer>[ce]) has|\\. If)");
 
     private final Coverage coverage = new Coverage();
 
@@ -84,14 +84,16 @@ class SubqueryOracleTest {
                 return;
             }
             Matcher reason = FORGOTTEN_ALIAS.matcher(refusal.getMessage());
-            if (statement.equals(query) || !reason.lookingAt()) {
+            if (statement.equals(query) || !reason.find()) {
                 throw refusal;
             }
             String holders = "SELECT _id FROM %s WHERE " + reason.group("field") + " IS NOT MISSING";
             assertThat(run(database, holders.formatted(reason.group("own")), access))
                     .isEmpty();
-            assertThat(run(database, holders.formatted(reason.group("outer")), access))
-                    .isNotEmpty();
+            if (reason.group("outer") != null) {
+                assertThat(run(database, holders.formatted(reason.group("outer")), access))
+                        .isNotEmpty();
+            }
             assertThat(run(database, "SELECT * FROM c", access)).isEqualTo(visible.get("c"));
             return;
         }
