@@ -10,6 +10,7 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -41,7 +42,7 @@ public final class Edit implements FieldWriter {
     /** Null unless the statement has begun with {@link #create}. */
     private @Nullable Creation creation;
 
-    private Set<Path> keptFields = Set.of();
+    private Set<Path> keptFields = Collections.emptySet();
 
     /** Null while the writes replace all cells. */
     private @Nullable BiPredicate<Path, Value> keptValues;

@@ -2,6 +2,7 @@ package io.ibid.core.query.data;
 
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import java.util.Collections;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -15,5 +16,5 @@ import org.jspecify.annotations.Nullable;
  */
 public record UnreadValues(Set<Path> shown, @Nullable BiPredicate<Path, Value> siblings) {
     /** An ordinary write replaces all that is stored. */
-    public static final UnreadValues NONE = new UnreadValues(Set.of(), null);
+    public static final UnreadValues NONE = new UnreadValues(Collections.emptySet(), null);
 }
