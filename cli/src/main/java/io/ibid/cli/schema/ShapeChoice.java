@@ -6,9 +6,11 @@ import io.ibid.core.value.FieldType;
 import io.ibid.transfer.message.Count;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 
@@ -59,7 +61,7 @@ final class ShapeChoice {
     private FieldShape field(FieldSurvey survey, List<String> path) {
         ShapeKind kind = kind(survey);
         if (survey.kinds().size() > 1) {
-            remark(path, survey, hidesValues(survey) ? " No type shows all of them." : "");
+            remark(path, survey, hidesValues(survey) && !isCount(survey) ? " No type shows all of them." : "");
         }
         ContentSurvey contents = survey.contents(kind);
         if (!contents.isComplete() || path.size() >= depthMax) {
@@ -107,6 +109,14 @@ final class ShapeChoice {
             return kinds.getFirst();
         }
         return type == FieldType.MAP ? ShapeKind.LIST : ShapeKind.REGISTER;
+    }
+
+    /** A counter also shows the plain numbers from which it can start. */
+    private static boolean isCount(FieldSurvey survey) {
+        Set<ShapeKind> kinds = survey.kinds().keySet();
+        return EnumSet.of(ShapeKind.INTEGER, ShapeKind.COUNTER).containsAll(kinds)
+                || EnumSet.of(ShapeKind.INTEGER, ShapeKind.NUMBER, ShapeKind.PN_COUNTER)
+                        .containsAll(kinds);
     }
 
     /** A bare REGISTER shows all registers and maps, but it would show a list as its stored map. */

@@ -62,6 +62,24 @@ class CollisionTest extends BacklogFixture {
         awaitDocuments("SELECT visits FROM t ORDER BY _id", "{'visits':77}", "{'visits':80}", "{'visits':97}");
     }
 
+    @Test
+    void a_plain_number_of_a_device_is_a_start_value_too() throws Exception {
+        connectTable("int");
+        sql("INSERT INTO t (id, visits) VALUES (1, 80), (2, 80)");
+        awaitDocuments("SELECT SUM(visits) AS n FROM t", "{'n':160}");
+        offline("INSERT INTO t DOCUMENTS ({'_id':1,'visits':100}), ({'_id':2,'visits':100}), ({'_id':3,'visits':100})");
+        offline("INSERT INTO t DOCUMENTS ({'_id':4,'visits':100}), ({'_id':5,'visits':100})");
+        offline("UPDATE t APPLY visits INCREMENT BY -3 WHERE _id IN (1, 3)");
+        sync();
+        device.sync().stop();
+        sql("UPDATE t SET visits = visits - 10 WHERE id = 4");
+        awaitDocuments("SELECT visits FROM t WHERE _id = 4", "{'visits':90}");
+        offline("UPDATE t APPLY visits INCREMENT BY -1 WHERE _id >= 4");
+        sync();
+        assertThat(rows("t")).containsExactly("(1,,,77)", "(2,,,80)", "(3,,,97)", "(4,,,89)", "(5,,,99)");
+        awaitDocuments("SELECT SUM(visits) AS n FROM t", "{'n':442}");
+    }
+
     private void collideAndThen(String write, boolean isRowFirst) throws Exception {
         connectTable("serial");
         if (isRowFirst) {

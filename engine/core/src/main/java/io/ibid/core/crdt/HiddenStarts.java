@@ -111,7 +111,7 @@ public final class HiddenStarts {
         boolean isInserted = !inserts().tailMap(ABOVE_DEFAULTS).isEmpty()
                 && !cellsOf(Dot.ZERO).isEmpty();
         if (!isInserted && !epoch.equals(ABOVE_DEFAULTS)) {
-            return false;
+            return joinDefaults();
         }
         boolean hasChanged = false;
         for (Dot from = epochBelow(ABOVE_DEFAULTS); from != null; from = epochBelow(from)) {
@@ -119,6 +119,17 @@ public final class HiddenStarts {
         }
         if (hasChanged) {
             document.vv = document.vv.with(ABOVE_DEFAULTS);
+        }
+        return hasChanged;
+    }
+
+    /** Of different INITIAL documents one gives the start value, and the increments of all count. */
+    private boolean joinDefaults() {
+        boolean hasChanged = false;
+        for (Dot from = epochBelow(epoch); from != null; from = epochBelow(from)) {
+            SortedMap<Dot, Cell.Counter> shares = cellsOf(from);
+            shares.values().removeIf(cell -> cell.base() != 0);
+            hasChanged |= copy(shares, epoch);
         }
         return hasChanged;
     }

@@ -11,6 +11,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -54,6 +55,7 @@ class CounterStartTest {
             case "creates" -> peer.run("INSERT INTO c" + document);
             case "upserts" -> peer.run("INSERT INTO c" + document + " ON ID CONFLICT DO UPDATE");
             case "seeds" -> peer.run("INSERT INTO c INITIAL" + document);
+            case "reseeds" -> peer.run("INSERT INTO c INITIAL" + document.replace("{", "{'note': 'new', "));
             case "declares" -> peer.raw("INSERT INTO COLLECTION c (items COUNTER)" + document + NOTHING);
             case "imports" -> peer.raw(RESTARTING + "INSERT INTO COLLECTION c (items COUNTER)" + document);
             case "renews" -> peer.run("DELETE FROM c", "INSERT INTO c" + document);
@@ -137,6 +139,14 @@ class CounterStartTest {
             45 | s seeds 100, s deletes, a inserts 50, a adds -5
             97 | s seeds 100, s notes, a seeds 100, a adds -3
             47 | s inserts 50, a seeds 0, a adds -3
+            # Different defaults keep each other's increments.
+            92 | a seeds 100, a adds -5, b reseeds 100, b adds -3
+            92 | a seeds 100, a adds -5, B seeds 100, B adds -3
+            92 | a seeds 100, a adds -5, b seeds 0, b adds -3
+            89 | a seeds 100, a adds -5, b reseeds 100, b adds -3, s pulls a, s pulls b, a adds -1, b pulls s, b adds -2
+            42 | a seeds 100, a adds -5, b reseeds 100, b adds -3, a pulls b, s inserts 50
+            92 | a seeds 100, a adds -5, b reseeds 100, b adds -3, b notes
+            92 | a seeds 100, a adds -5, B seeds 100, B adds -3, B notes
             # An undo counts a start once.
             92 | a inserts 100, a adds -5, s pulls a, s deletes, s regrets, a adds -3, s undoes
             47 | s inserts 100, s deletes, s regrets, s undoes, b inserts 50, b adds -3
@@ -164,6 +174,8 @@ class CounterStartTest {
             49 | A inserts 100, A adds -1, A unsets, A sets 50, A adds -1
             49 | A inserts 100, A adds -1, A renews 50, A adds -1
             MISSING | S inserts 7, a pulls s, a unsets
+            92 | A inserts 100, A adds -5, s pulls a, a evicts, A inserts 100, A adds -3
+            95 | A inserts 100, A adds -5, s pulls a, a evicts, A inserts 100
             # It stays one if it meets the counter only in a merge.
             5 | A inserts 0, A adds 5, B inserts 0
             5 | A inserts 0, A adds 5, B inserts 0, B notes
@@ -307,6 +319,36 @@ class CounterStartTest {
     }
 
     @Test
+    void every_increment_counts_once_however_its_peer_has_created_the_document() {
+        for (int seed = 0; seed < (Boolean.getBoolean("ibid.long") ? 10_000 : 100); seed++) {
+            Random random = new Random(seed);
+            CounterStartTest history = new CounterStartTest();
+            int count = random.nextBoolean() ? 0 : 100;
+            String start = " " + count;
+            List<String> steps = new ArrayList<>();
+            for (int step = 0; step < 10; step++) {
+                char name = "absABS".charAt(random.nextInt(6));
+                char other = "abs".charAt(random.nextInt(3));
+                String creation =
+                        List.of("inserts", "declares", "seeds", "reseeds").get(random.nextInt(4));
+                steps.add(name + " " + creation + start);
+                if (random.nextBoolean()) {
+                    steps.add(name + " adds " + (1 << step));
+                    count += 1 << step;
+                } else if (other != Character.toLowerCase(name)) {
+                    steps.add(name + " pulls " + other);
+                }
+            }
+            steps.forEach(history::play);
+            history.syncAll();
+            assertThat(history.peers)
+                    .as("seed %d: %s", seed, steps)
+                    .extracting(ListPeer::items)
+                    .containsOnly(String.valueOf(count));
+        }
+    }
+
+    @Test
     void random_histories_converge() {
         List<String> writes = List.of(
                 "inserts 0",
@@ -321,6 +363,7 @@ class CounterStartTest {
                 "unsets",
                 "notes",
                 "seeds 40",
+                "reseeds 40",
                 "deletes",
                 "deletes",
                 "evicts",

@@ -69,7 +69,9 @@ final class FieldUpdates {
     private void count(Path path, Value have, long total) {
         Long difference = ColumnValues.difference(have, Value.of(total));
         String type = specialType(path);
-        if (difference != null && type.equals(FieldType.COUNTER.name())) {
+        // A plain number becomes the start, as it does for the devices that increment it meanwhile.
+        if (difference != null
+                && (type.equals(FieldType.COUNTER.name()) || (type.isEmpty() && have instanceof Value.Int))) {
             writes.add(new Modification.Increment(path, difference));
         } else if (difference != null && type.equals(FieldType.PN_COUNTER.name())) {
             writes.add(new Modification.PnIncrement(path, Value.of((long) difference)));

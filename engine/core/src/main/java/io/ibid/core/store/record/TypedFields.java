@@ -227,15 +227,16 @@ public record TypedFields(
 
     /** Gives a number to the stored counter of an undeclared field. Returns false if the value is not for a counter. */
     private boolean assignUndeclaredCounter(Edit out, Path path, Value value) {
-        if (stored == null || !typing.followsStoredType(path)) {
+        if (!typing.followsStoredType(path)) {
             return false;
         }
+        // Even a new document may have a counter, from the copy that its eviction has kept.
         CounterWriter counters = new CounterWriter(out, typing);
         Node counter = counters.storedAt(path);
         if (counter == null) {
             return false;
         }
-        View shown = stored.view().at(path);
+        View shown = stored == null ? null : stored.view().at(path);
         if (typing.mayRead() && shown != null && shown.fieldType() == counter.type()) {
             CounterWriter.requireFitting(path, counter.type(), value);
         }
