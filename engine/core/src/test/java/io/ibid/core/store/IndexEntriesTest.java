@@ -187,13 +187,13 @@ class IndexEntriesTest {
         try (TestStore store = new TestStore(1)) {
             IndexShape byN = store.createIndex("n", true, "n");
             store.work(9, 9);
-            store.upsert("{\"_id\":\"x\",\"n\":10}");
+            store.upsert("{\"_id\":\"x\",\"n\":10.5}");
             store.update("x", increment("n", 3));
             assertThat(entries(store, byN))
                     .extracting(entry -> entry.values().getFirst())
-                    .containsExactly(Value.of(3), Value.of(10));
+                    .containsExactly(Value.of(3), Value.of(10.5));
             compare(store, byN, Typing.FLEXIBLE, Value.of(3));
-            compare(store, byN, Typing.STRICT, Value.of(10));
+            compare(store, byN, Typing.STRICT, Value.of(10.5));
             compare(store, byN, declaring(true, "n", FieldType.COUNTER), Value.of(3));
             compare(store, byN, declaring(false, "n", FieldType.PN_COUNTER), Value.MISSING);
         }
@@ -205,19 +205,19 @@ class IndexEntriesTest {
             String[] keys = {"a", "b", "c", "d", "e"};
             IndexShape byAll = store.createIndex("all", true, keys);
             store.work(9, 9);
-            store.upsert("{\"_id\":\"x\",\"a\":1,\"b\":1,\"c\":1,\"d\":1,\"e\":1}");
-            store.upsert("{\"_id\":\"y\",\"a\":1,\"b\":1,\"c\":1,\"d\":1,\"e\":2}");
+            store.upsert("{\"_id\":\"x\",\"a\":true,\"b\":true,\"c\":true,\"d\":true,\"e\":true}");
+            store.upsert("{\"_id\":\"y\",\"a\":true,\"b\":true,\"c\":true,\"d\":true,\"e\":2}");
             for (String key : keys) {
                 store.update("x", increment(key, 7));
             }
             assertThat(entries(store, byAll))
                     .as("the shown one, and one that says loose")
                     .hasSize(2);
-            Value one = Value.of(1);
+            Value old = Value.TRUE;
             compare(store, byAll, Typing.FLEXIBLE, Value.of(7));
-            compare(store, byAll, Typing.STRICT, one, one, one, one, one);
+            compare(store, byAll, Typing.STRICT, old, old, old, old, old);
             compare(store, byAll, declaring(false, "c", FieldType.COUNTER), Value.of(7), Value.of(7), Value.of(7));
-            compare(store, byAll, declaring(true, "c", FieldType.COUNTER), one, one, Value.of(7));
+            compare(store, byAll, declaring(true, "c", FieldType.COUNTER), old, old, Value.of(7));
         }
     }
 
