@@ -349,8 +349,8 @@ class ListTest {
             assertThatThrownBy(() -> one.run(StatementOptions.STRICT, statement))
                     .hasMessageContaining("items holds a list");
         }
-        one.run(StatementOptions.STRICT, "UPDATE c SET items = array_append(items, 1)");
-        assertThat(one.warnings).anyMatch(text -> text.contains("items holds a list"));
+        assertThatThrownBy(() -> one.run(StatementOptions.STRICT, "UPDATE c SET items = array_append(items, 1)"))
+                .hasMessageContaining("LIST items");
         assertThat(one.ids()).isEqualTo("abc");
     }
 
@@ -365,8 +365,8 @@ class ListTest {
             assertFails("UPDATE c SET items = " + object, "LIST items.steps");
         }
         one.run("UPDATE c SET items = {'steps': array_update(items.steps, 'a', 7), 'title': upper(NULL)}");
-        one.raw("UPDATE c SET items = {'steps': array_append(NULL, 1)}");
-        assertThat(one.warnings).anyMatch(text -> text.contains("items.steps holds a list"));
+        assertThatThrownBy(() -> one.raw("UPDATE c SET items = {'steps': array_append(NULL, 1)}"))
+                .hasMessageContaining("LIST items.steps");
         assertThat(one.run("SELECT items.steps FROM c")).isEqualTo("[{'_id':'a'}]");
         one.run("UPDATE c SET items = {'steps': NULL, 'title': upper('a')}");
         assertThat(one.run("SELECT items.steps FROM c")).isEqualTo("null");
