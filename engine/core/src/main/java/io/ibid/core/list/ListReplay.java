@@ -5,6 +5,7 @@ import static io.ibid.core.list.ElementMatching.NEW;
 import io.ibid.core.value.Value;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,7 +13,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Repeats on a stored list the inserts, removals, moves and edits that lead from a read copy to an edited one. A moved or
- * new element follows its nearest predecessor that is still there. An element that both sides have
+ * new element follows its nearest predecessor that is still in its place. An element that both sides have
  * added is there once. Used once.
  */
 public final class ListReplay {
@@ -92,7 +93,8 @@ public final class ListReplay {
     private void placeEdited() {
         boolean[] stays = ElementMatching.staying(readIndexes, i -> false);
         int[] indexes = storedIndexesOfEdited();
-        int[] successors = stayingSuccessors(stays, indexes);
+        boolean[] isFixed = fixedElements(stays);
+        int[] successors = fixedSuccessors(isFixed, indexes);
         int anchor = FRONT;
         for (int i = 0; i < edited.size(); i++) {
             int index = indexes[i];
@@ -100,7 +102,7 @@ public final class ListReplay {
             boolean hasArrivedInPlace = readIndexes[i] == NEW && anchor < index && index < successors[i];
             if (stays[i] || hasArrivedInPlace) {
                 replace(index, merged);
-                anchor = index == NEW ? anchor : index;
+                anchor = isFixed[i] || hasArrivedInPlace ? index : anchor;
             } else {
                 replace(index, Value.MISSING);
                 followers.computeIfAbsent(anchor, any -> new ArrayList<>()).add(merged);
@@ -134,13 +136,31 @@ public final class ListReplay {
         return indexes;
     }
 
-    /** Returns, for each edited element, the stored index of the next one that stays in its place. */
-    private int[] stayingSuccessors(boolean[] stays, int[] indexes) {
+    /** Marks the edited elements that neither side has moved or removed. Between peers, a move takes no neighbour along. */
+    private boolean[] fixedElements(boolean[] stays) {
+        int[] readIndexesOfStored = new int[stored.size()];
+        Arrays.fill(readIndexesOfStored, NEW);
+        for (int i = 0; i < storedIndexes.length; i++) {
+            if (storedIndexes[i] != NEW) {
+                readIndexesOfStored[storedIndexes[i]] = i;
+            }
+        }
+        boolean[] staysInStored = ElementMatching.staying(readIndexesOfStored, i -> false);
+        boolean[] isFixed = new boolean[stays.length];
+        for (int i = 0; i < isFixed.length; i++) {
+            int index = stays[i] ? storedIndexes[readIndexes[i]] : NEW;
+            isFixed[i] = index != NEW && staysInStored[index];
+        }
+        return isFixed;
+    }
+
+    /** Returns, for each edited element, the stored index of the next fixed one. */
+    private int[] fixedSuccessors(boolean[] isFixed, int[] indexes) {
         int[] successors = new int[indexes.length];
         int next = stored.size();
         for (int i = indexes.length - 1; i >= 0; i--) {
             successors[i] = next;
-            next = stays[i] && indexes[i] != NEW ? indexes[i] : next;
+            next = isFixed[i] ? indexes[i] : next;
         }
         return successors;
     }

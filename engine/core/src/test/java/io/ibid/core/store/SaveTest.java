@@ -76,6 +76,7 @@ class SaveTest {
             LIST | [A,B,C] | [C,A,B] | [A,D,B,C] | [C,A,D,B] |
             LIST | [A,B,C] | [A,B,D,C] | [A,C] | [A,D,C] |
             LIST | [A,B,C] | [A,D,B,C] | [C,B,A] | [C,B,A,D] |
+            LIST | [A,B,C] | [A,B,C,D] | [C,A,B] | [C,A,B,D] |
             LIST | [A,B,C] | [C,A,B] | [A,B] | [A,B] |
             LIST | [A] | [A{'x':1}] | [A{'y':1}] | [A{'x':1,'y':1}] |
             LIST | [A] | [A{'x':1}] | [A{'x':2}] | [A{'x':1}] |
