@@ -136,25 +136,42 @@ public final class HiddenStarts {
 
     /** Copies the cells of one hidden epoch, if they are those of an INSERT that has not seen an earlier removal. */
     private boolean outrankRemoval(Dot from, Predicate<Actor> mayAmend, List<VersionVector> sides) {
+        SortedMap<Dot, Cell.Counter> hidden = cellsOf(from);
+        boolean isOfDeletedCounter = from.equals(document.epoch(key.path()));
+        Dot conversion = isOfDeletedCounter ? conversionOfNumber(hidden) : null;
         // An INSERT joins only the zero epoch or that of a deletion. The others are RESTARTs, which have lost.
-        if (!(document.reap.covers(from) || from.equals(ABOVE_DEFAULTS)) || hasRestartValue(from)) {
+        boolean mayBeOfInsert = document.reap.covers(from) || from.equals(ABOVE_DEFAULTS) || conversion != null;
+        if (!mayBeOfInsert || hasRestartValue(from)) {
             return false;
         }
         if (document.vv.get(UndoActors.bridge(key.path(), epoch)) != 0) {
             return false; // an undo has taken the epoch back, and gives the hidden shares stand-ins itself
         }
-        SortedMap<Dot, Cell.Counter> hidden = cellsOf(from);
-        if (from.equals(document.epoch(key.path()))) {
+        if (isOfDeletedCounter) {
             // The deleted counter had this epoch too, and a late share of it includes what was deleted.
-            hidden.keySet().removeIf(dot -> !isUnknownToDeletion(dot, from, sides));
+            hidden.keySet().removeIf(dot -> !isUnknownToDeletion(dot, from, sides) && (conversion == null || dot.compareTo(conversion) < 0));
         }
         boolean isAbsent = !Variants.isPresent(slot, epoch);
         boolean mustCount = hasCopiesOf(from)
-                || ((isAbsent || isEpochOfDeletion()) && areOfLaterInsert(hidden))
+                || ((isAbsent || isEpochOfDeletion()) && (conversion != null || areOfLaterInsert(hidden)))
                 || (isAbsent && sides.stream().anyMatch(side -> areOfInsertUnknownTo(side, hidden)));
         return mustCount
                 && Amendment.cellsOf(slot).keySet().stream().map(Dot::actor).anyMatch(mayAmend)
                 && copy(hidden, isAbsent ? Dot.max(epoch, CounterStarts.latestDeletion(document)) : epoch);
+    }
+
+    /**
+     * Returns the first increment since the epoch by which an author of these cells has made a counter of a plain number,
+     * or null. Unlike an INSERT that declares the counter, such an increment keeps the deleted counter's epoch.
+     */
+    private @Nullable Dot conversionOfNumber(SortedMap<Dot, Cell.Counter> cells) {
+        Slot number = document.slots.get(new SlotKey(key.path(), FieldType.REGISTER));
+        return Amendment.cellsOf(number).tailMap(epoch).entrySet().stream()
+                .filter(cell -> cell.getValue() instanceof Cell.Tomb)
+                .map(Map.Entry::getKey)
+                .filter(removal -> cells.keySet().stream().map(Dot::actor).anyMatch(removal.actor()::equals))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Recognizes a later INSERT even if another peer's upsert has replaced its cell in EXIST. */

@@ -66,9 +66,8 @@ public final class PlainStarts {
                 || !isCounterUnknownTo(writer)) {
             return false;
         }
-        boolean isRestarted = epoch.hlc() > Edit.INITIAL_HLC && !document.reap.covers(epoch);
         // An insert of the counter's own total is most likely a copy, to which the increments must not be added again.
-        boolean yields = isInserted() && (isRestarted || number.equals(ZERO) || number.equals(counter.value()));
+        boolean yields = isInserted() && (isRestarted() || number.equals(ZERO) || number.equals(counter.value()));
         // The number stays, so only a later start makes the counter the variant that readers see.
         long laterMs = HybridClock.milliseconds(writtenAt.hlc()) + 1;
         if (yields) {
@@ -77,10 +76,15 @@ public final class PlainStarts {
         return write(key.type() == FieldType.COUNTER ? minus(number, restartValue()) : number, laterMs);
     }
 
+    private boolean isRestarted() {
+        return epoch.hlc() > Edit.INITIAL_HLC && !document.reap.covers(epoch);
+    }
+
     /** A vector does not show a share that its actor has replaced since, so an uncovered share proves nothing. */
     private boolean isCounterUnknownTo(VersionVector side) {
         SortedMap<Dot, Cell> cells = countedCells();
         boolean hasUnknownBeginning = cells.keySet().stream().anyMatch(CounterStarts::isShared)
+                || (isRestarted() && !side.covers(epoch))
                 || cells.keySet().stream().allMatch(dot -> side.get(dot.actor()) == 0)
                 || Amendment.cellsOf(document.slots.get(new SlotKey(key.path(), FieldType.REGISTER)))
                         .entrySet()

@@ -123,6 +123,9 @@ class CounterStartTest {
             8 | s inserts 0, s deletes, b pulls s, a inserts 0, a adds 5, b inserts 0, b adds 3
             9 | s imports 7, s deletes, a pulls s, a inserts 0, a adds 5, b inserts 0, b adds 3, a pulls b, b adds 1
             4 | a inserts 0, a adds 40, s pulls a, s deletes, s inserts 0, b inserts 0, b adds 3, s pulls b, a adds 9, b adds 1
+            # After a deletion, one insert declares the counter, and the other has a plain number.
+            7 | b inserts 1, s pulls b, s deletes, a pulls s, a inserts 0, S inserts 0, b pulls s, B adds 7
+            107 | b imports 1, s pulls b, s deletes, a pulls s, a inserts 100, S inserts 100, b pulls s, B adds 7
             # An insert revives a husk. DO NOTHING keeps its count, and a plain one starts the counter.
             6 | s inserts 0, a pulls s, a adds 5, s deletes, a pulls s, a inserts 0, a adds 1
             92 | s inserts 0, a pulls s, a adds 9, s deletes, a pulls s, b pulls s, a creates 100, a adds -5, b inserts 100, b adds -3

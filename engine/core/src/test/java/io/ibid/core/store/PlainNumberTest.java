@@ -62,6 +62,18 @@ final class PlainNumberTest {
     }
 
     @Test
+    void an_inserted_number_yields_to_the_restart_of_a_writer_that_it_knows() {
+        ListPeer other = new ListPeer(2, "COUNTER");
+        other.insert("1").run("DELETE FROM c");
+        other.syncWith(server);
+        other.run("/*+ {\"#restart_counters\": true} */ INSERT INTO c DOCUMENTS ({'_id': 1, 'items': 100})");
+        server.store.advanceClock(1_000);
+        other.syncWith(server.insert("50"));
+        assertThat(server.items()).isEqualTo("100");
+        assertThat(other.items()).isEqualTo("100");
+    }
+
+    @Test
     void the_first_increment_leaves_no_conflict() {
         ListPeer other = new ListPeer(2, "COUNTER");
         other.syncWith(server.insert("100"));
