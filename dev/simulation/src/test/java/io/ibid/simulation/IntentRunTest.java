@@ -21,9 +21,13 @@ class IntentRunTest {
         SessionFixture.be_quiet();
     }
 
+    /** Each seed is played twice. The few default ones have each optional feature both on and off. */
     static LongStream seeds() {
         Long seed = Long.getLong("ibid.seed");
-        return seed != null ? LongStream.of(seed) : LongStream.range(0, Boolean.getBoolean("ibid.long") ? 800 : 16);
+        if (seed != null) {
+            return LongStream.of(seed);
+        }
+        return Boolean.getBoolean("ibid.long") ? LongStream.range(0, 400) : LongStream.of(0, 7, 10, 11, 13, 14);
     }
 
     @ParameterizedTest

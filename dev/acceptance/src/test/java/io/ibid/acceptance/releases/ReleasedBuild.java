@@ -14,7 +14,8 @@ public enum ReleasedBuild {
     V0_2_0("0.2.0", "8ffc6b6b"),
     V0_3_0("0.3.0", "700fd64e"),
     V0_4_0("0.4.0", "1969dfc2a"),
-    V0_5_0("0.5.0", "378dd47cf");
+    V0_5_0("0.5.0", "378dd47cf"),
+    V0_6_0("0.6.0", "1c14604e6");
 
     private final String version;
     private final String commit;

@@ -18,20 +18,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
-/** Runs the oracle of intent with the jars of release 0.5.0: on one device, and on all peers to find its known losses. */
+/** Runs the oracle of intent with 0.5.0 on one device, and with 0.5.0 or 0.6.0 on all peers to find their known losses. */
 @Tag("long")
 class ReleasedIntentTest {
     private static final Logger SYNC_LOG = (Logger) LoggerFactory.getLogger("io.ibid.core.sync");
 
     private static ReleaseLoader release;
+    private static ReleaseLoader laterRelease;
 
     @BeforeAll
     static void load(@TempDir Path folder) throws Exception {
         SYNC_LOG.setLevel(Level.ERROR); // each broken link warns
         release = new ReleaseLoader(ReleasedBuild.V0_5_0.classPath(folder));
+        laterRelease = new ReleaseLoader(ReleasedBuild.V0_6_0.classPath(folder));
     }
 
     @AfterAll
@@ -40,11 +43,14 @@ class ReleasedIntentTest {
         if (release != null) {
             release.close();
         }
+        if (laterRelease != null) {
+            laterRelease.close();
+        }
     }
 
     static LongStream seeds() {
         Long seed = Long.getLong("ibid.seed");
-        return seed != null ? LongStream.of(seed) : LongStream.range(800, 1_200);
+        return seed != null ? LongStream.of(seed) : LongStream.range(800, 1_000);
     }
 
     @ParameterizedTest
@@ -73,11 +79,27 @@ class ReleasedIntentTest {
         assertFinds("array: .*", IntentFeature.ARRAYS);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            APPS_WITHOUT_SCHEMA | counter: guests .*
+            DELETIONS           | deletion: .* of a deleted order
+            LOGOUTS             | logout: .* writes after a logout
+            FORMS               | siblings: note has .*
+            RACES               | arrival: siblings of .*
+            """)
+    void the_later_release_loses_work_under_its_default_settings(IntentFeature feature, String pattern) {
+        assertFinds(laterRelease, pattern, feature);
+    }
+
     private static void assertFinds(String pattern, IntentFeature... chosen) {
+        assertFinds(release, pattern, chosen);
+    }
+
+    private static void assertFinds(ReleaseLoader code, String pattern, IntentFeature... chosen) {
         Set<IntentFeature> features = EnumSet.of(IntentFeature.RELEASE_EVERYWHERE, chosen);
         assertThat(LongStream.range(0, 40)
                         .boxed()
-                        .flatMap(seed -> IntentRun.play(seed, features, release).stream())
+                        .flatMap(seed -> IntentRun.play(seed, features, code).stream())
                         .map(Throwable::getMessage))
                 .anyMatch(message -> message.matches(pattern));
     }

@@ -1,5 +1,7 @@
 package io.ibid.simulation.intent;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.database.Database;
@@ -9,7 +11,6 @@ import io.ibid.core.query.Statement;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.execution.Result;
-import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Transaction;
@@ -18,6 +19,10 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.Rights;
+import io.ibid.runtime.statement.StatementHost;
+import io.ibid.runtime.statement.StatementRunner;
 import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.SimulatedNetwork;
@@ -29,18 +34,22 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs statements on the core that its class loader provides. It may use only what release 0.5.0 has too. */
+/** Runs statements under the default settings, on the engine that its class loader provides. It may use only what release 0.5.0 has too. */
 public final class CorePeer implements StatementPeer {
-    private static final long COMMIT_US_MAX = 60_000_000;
-    private static final long STATEMENT_BYTES_MAX = 1 << 24;
+    private static final long WAIT_US_MAX = 60_000_000;
 
     private final VirtualTime time;
     private final SimulatedPeer peer;
     private final Map<String, StatementOptions> optionsBySchema = new TreeMap<>();
     private final Map<String, Statement> statements = new TreeMap<>();
+    private boolean isLoggedIn;
+
+    /** Counts the logins, and serves as their time of issue, so that each differs from the one before. */
+    private int logins;
 
     /** Creates a stopped peer with a skewed clock. Number 0 is the server. */
     public CorePeer(VirtualTime time, SimulatedNetwork network, SplittableRandom random, int number) {
@@ -61,8 +70,33 @@ public final class CorePeer implements StatementPeer {
     }
 
     @Override
+    public void logIn() {
+        isLoggedIn = true;
+        peer.logIn(
+                peer.number() == 0
+                        ? Grant.SERVER
+                        : new Grant(
+                                "user" + peer.number(),
+                                Permissions.ALL,
+                                Value.Struct.EMPTY,
+                                false,
+                                ++logins,
+                                Grant.NEVER));
+    }
+
+    @Override
+    public void logOut() {
+        isLoggedIn = false;
+        peer.logOut();
+    }
+
+    @Override
     public void transact(String id, Consumer<OrderTransaction> work) {
-        Database database = Objects.requireNonNull(peer.process()).database();
+        SimulatedPeer.Process process = Objects.requireNonNull(peer.process());
+        await("a login", () -> !isLoggedIn || process.hasAppliedLogin());
+        Database database = process.database();
+        Rights rights = new Rights(/* server= */ peer.number() == 0, /* inMemory= */ false);
+        StatementRunner runner = new StatementRunner(database, rights, new StatementHost() {});
         List<Decided> outcome = new ArrayList<>();
         database.writer()
                 .submit(
@@ -70,29 +104,35 @@ public final class CorePeer implements StatementPeer {
                             Transaction transaction =
                                     head.transaction(database.settings().writing());
                             work.accept(new CoreTransaction(
-                                    transaction, new DocumentKey("orders", DocumentId.of(Value.of(id)))));
+                                    runner, transaction, new DocumentKey("orders", DocumentId.of(Value.of(id)))));
                             return transaction.seal();
                         },
                         outcome::add);
-        long deadlineUs = time.nowUs() + COMMIT_US_MAX;
-        while (outcome.isEmpty()) {
-            if (time.nowUs() > deadlineUs) {
-                throw new Violation("statement", "a transaction of " + peer.address() + " does not end");
-            }
-            time.step();
-        }
+        await("a transaction", () -> !outcome.isEmpty());
         Throwable failure = outcome.getFirst().failure();
         if (failure != null) {
             throw failure instanceof Violation violation ? violation : new Violation("statement", failure);
         }
     }
 
+    private void await(String work, BooleanSupplier hasEnded) {
+        long deadlineUs = time.nowUs() + WAIT_US_MAX;
+        while (!hasEnded.getAsBoolean()) {
+            if (time.nowUs() > deadlineUs) {
+                throw new Violation("statement", work + " of " + peer.address() + " does not end");
+            }
+            time.step();
+        }
+    }
+
     private final class CoreTransaction implements OrderTransaction {
+        private final StatementRunner runner;
         private final Transaction transaction;
         private final DocumentKey key;
         private final @Nullable Record before;
 
-        CoreTransaction(Transaction transaction, DocumentKey key) {
+        CoreTransaction(StatementRunner runner, Transaction transaction, DocumentKey key) {
+            this.runner = runner;
             this.transaction = transaction;
             this.key = key;
             before = transaction.base().record(key);
@@ -101,10 +141,11 @@ public final class CorePeer implements StatementPeer {
         @Override
         public StatementReply run(String schema, String statement, String arguments) {
             StatementOptions options = optionsBySchema.computeIfAbsent(
-                    schema, text -> StatementOptions.FLEXIBLE.withSchema(Schemas.parse(text)));
-            try (Result result = statements
-                    .computeIfAbsent(schema + statement, text -> Statement.prepare(statement, options))
-                    .execute(transaction, (Value.Struct) Json.parse(arguments), Limits.of(0, STATEMENT_BYTES_MAX))) {
+                    schema, text -> runner.database().settings().options().withSchema(Schemas.parse(text)));
+            Statement prepared =
+                    statements.computeIfAbsent(schema + statement, text -> Statement.prepare(statement, options));
+            try (Result result = runner.rerun(prepared, (Value.Struct) Json.parse(arguments), ExecuteOptions.STANDARD)
+                    .runIn(transaction)) {
                 List<ResultRow> rows = result.rest();
                 return new StatementReply(
                         rows.isEmpty() ? "{}" : Json.write(rows.getFirst().value()),

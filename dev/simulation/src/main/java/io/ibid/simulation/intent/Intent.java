@@ -3,9 +3,11 @@ package io.ibid.simulation.intent;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** What a user means by one statement. Paths have the form {@code note}, {@code seats.s1} or {@code lines.e7.qty}. */
 final class Intent {
@@ -34,8 +36,15 @@ final class Intent {
     /** The ids of the lines in the wanted order. It is empty if the user has looked at an outdated order. */
     List<String> sequence = List.of();
 
+    /** The values that a saved form had read. It is null for every other statement. */
+    @Nullable
+    Map<String, Value> read;
+
     /** Whether the statement makes the order exist. */
     boolean isCreation;
+
+    /** Whether the statement inserts its counters as plain numbers. */
+    boolean insertsPlainNumbers;
 
     /** When the statement ran, by the clock of its peer. It is 0 until then. */
     long time;
@@ -46,6 +55,12 @@ final class Intent {
 
     boolean follows(Intent other) {
         return seen.contains(other);
+    }
+
+    /** Whether this intent does away with the value that another has entered. A save replaces only what it has read. */
+    boolean replaces(Intent other, String path) {
+        boolean meansValue = read == null || Objects.equals(read.get(path), other.entered.get(path));
+        return follows(other) && (removes(path) || (entered.containsKey(path) && meansValue));
     }
 
     boolean placesOrRemoves(String line) {

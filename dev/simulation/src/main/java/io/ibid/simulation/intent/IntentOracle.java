@@ -45,6 +45,20 @@ final class IntentOracle {
         oracle.checkSequence();
     }
 
+    /** Throws a {@link Violation} unless the siblings of a field are the entered values that no user has replaced. */
+    static void checkSiblings(List<Intent> intents, String path, Set<String> siblings) {
+        Set<String> meant = new TreeSet<>();
+        for (Intent intent : intents) {
+            Value value = intent.entered.get(path);
+            if (value != null && intents.stream().noneMatch(later -> later.replaces(intent, path))) {
+                meant.add(OrderValues.print(value));
+            }
+        }
+        if (!meant.equals(siblings)) {
+            throw new Violation("siblings", path + " has " + siblings + ", but the users meant to keep " + meant);
+        }
+    }
+
     /** Returns whether one of these intents has created the order, and no deletion has followed it. */
     static boolean exists(List<Intent> intents) {
         return latest(intents, intent -> intent.isCreation || intent.removed.contains(Intent.ORDER)).stream()
@@ -81,6 +95,9 @@ final class IntentOracle {
             }
             return;
         }
+        if (!isFinal && reinsertsPlainNumber(intents) && hasBothKindsOfStart(path, history)) {
+            return; // a device shows the counts on the plain number once a server has merged both inserts
+        }
         List<Value> allowed = new ArrayList<>();
         for (Intent last : latest(history, intent -> intent.set.containsKey(path))) {
             allowed.add(Value.of(last.set.getOrDefault(path, 0L) + sum(path, history, count -> count.follows(last))));
@@ -94,6 +111,22 @@ final class IntentOracle {
             }
         }
         require("counter", path, allowed);
+    }
+
+    /** Returns whether an app without declarations has created the order after a deletion. */
+    static boolean reinsertsPlainNumber(List<Intent> intents) {
+        return intents.stream()
+                .filter(intent -> intent.insertsPlainNumbers)
+                .anyMatch(intent -> intent.seen.stream().anyMatch(earlier -> earlier.removed.contains(Intent.ORDER)));
+    }
+
+    private static boolean hasBothKindsOfStart(String path, List<Intent> history) {
+        return history.stream()
+                        .filter(intent -> intent.started.containsKey(path))
+                        .map(intent -> intent.insertsPlainNumbers)
+                        .distinct()
+                        .count()
+                > 1;
     }
 
     /** Returns the intents about a counter, after the last deletion with which none of them was concurrent. */

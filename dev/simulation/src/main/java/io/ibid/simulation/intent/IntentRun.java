@@ -1,6 +1,7 @@
 package io.ibid.simulation.intent;
 
 import io.ibid.core.value.Json;
+import io.ibid.simulation.intent.SaveRace.EditArrival;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.network.VirtualTime;
@@ -21,6 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IntentRun {
     private static final int STEPS = 48;
+    private static final int RACES = 2;
+
+    /** After this time, every peer's clock is beyond an earlier write, so that a save is the later one. */
+    private static final long BEYOND_SKEW_US = 21_000_000;
+
     private static final long ROUND_US = 5_000_000;
     private static final int ROUNDS_MAX = 60;
 
@@ -38,73 +44,138 @@ public final class IntentRun {
         SplittableRandom random = new SplittableRandom(seed);
         network = new SimulatedNetwork(time, random.split(), 200_000, 1L << 40);
         isMesh = random.nextBoolean();
-        OrderApp backend = features.contains(IntentFeature.SERVER_WITHOUT_SCHEMA) ? OrderApp.UNDECLARED : OrderApp.NEW;
         boolean isAllReleased = features.contains(IntentFeature.RELEASE_EVERYWHERE);
         OrderApp released = release == null ? OrderApp.IMITATED : OrderApp.RELEASED;
-        for (OrderApp app :
-                List.of(backend, OrderApp.NEW, OrderApp.OLD, OrderApp.NEW, isAllReleased ? OrderApp.OLD : released)) {
+        for (OrderApp app : apps(isAllReleased ? OrderApp.OLD : released)) {
             int number = users.size();
             StatementPeer peer = app == OrderApp.RELEASED || isAllReleased
                     ? Objects.requireNonNull(release).peer(time, network, random.split(), number)
                     : new CorePeer(time, network, random.split(), number);
             users.add(new OrderUser(number == 0 ? "server" : "device " + number, peer, app, features));
+            if (features.contains(IntentFeature.LOGOUTS)) {
+                peer.logIn();
+            }
             start(number);
         }
+    }
+
+    /** Returns the apps of the server and the devices. Devices 1 and 3 have the same one. */
+    private List<OrderApp> apps(OrderApp last) {
+        if (features.contains(IntentFeature.APPS_WITHOUT_SCHEMA)) {
+            OrderApp plain = OrderApp.UNDECLARED;
+            return List.of(plain, plain, OrderApp.INLINE, plain, OrderApp.INLINE);
+        }
+        OrderApp backend = features.contains(IntentFeature.SERVER_WITHOUT_SCHEMA) ? OrderApp.UNDECLARED : OrderApp.NEW;
+        return List.of(backend, OrderApp.NEW, OrderApp.OLD, OrderApp.NEW, last);
     }
 
     /**
      * Plays a seed, and returns its first violation.
      *
-     * @param release the code of 0.5.0 for one device, or null to imitate its writes
+     * @param release the code of 0.5.0 for one device, or of any release for all peers; null to imitate 0.5.0
      */
     public static Optional<Violation> play(long seed, Set<IntentFeature> features, @Nullable ReleaseLoader release) {
-        return new IntentRun(seed, features, release).playSteps(allSteps());
+        return play(seed, features, release, allSteps()).map(FailedPlay::violation);
     }
 
     /** Plays a seed. After a violation, it leaves out the needless steps, and fails with the remaining statements. */
     public static void verify(long seed, Set<IntentFeature> features, @Nullable ReleaseLoader release) {
         List<Integer> steps = allSteps();
-        IntentRun shortest = new IntentRun(seed, features, release);
-        Violation violation = shortest.playSteps(steps).orElse(null);
-        if (violation == null) {
+        FailedPlay shortest = play(seed, features, release, steps).orElse(null);
+        if (shortest == null) {
             return;
         }
         for (int length = STEPS / 2; length > 0; length /= 2) {
             for (int end = steps.size(); end > 0; end -= length) {
                 List<Integer> fewer = new ArrayList<>(steps);
                 fewer.subList(Math.max(0, end - length), end).clear();
-                IntentRun run = new IntentRun(seed, features, release);
-                Violation found = run.playSteps(fewer).orElse(null);
-                if (found != null && found.invariant().equals(violation.invariant())) {
+                FailedPlay found = play(seed, features, release, fewer).orElse(null);
+                if (found != null && found.violation.invariant().equals(shortest.violation.invariant())) {
                     steps = fewer;
-                    shortest = run;
-                    violation = found;
+                    shortest = found;
                 }
             }
         }
         throw new AssertionError(
-                "Seed " + seed + " with " + features + ": " + violation.getMessage() + "\n"
-                        + String.join("\n", shortest.order.transcript),
-                violation);
+                "Seed " + seed + " with " + features + ": " + shortest.violation.getMessage() + "\n"
+                        + String.join("\n", shortest.transcript),
+                shortest.violation);
     }
 
+    private record FailedPlay(Violation violation, List<String> transcript) {}
+
+    /** The races are the last steps. */
     private static List<Integer> allSteps() {
-        return IntStream.range(0, STEPS).boxed().toList();
+        return IntStream.range(0, STEPS + RACES).boxed().toList();
     }
 
-    private Optional<Violation> playSteps(List<Integer> steps) {
+    private static Optional<FailedPlay> play(
+            long seed, Set<IntentFeature> features, @Nullable ReleaseLoader release, List<Integer> steps) {
+        IntentRun run = new IntentRun(seed, features, release);
         try {
-            steps.forEach(this::step);
-            settle();
-            checkAtRest();
+            List<SaveRace> races = run.playSteps(steps, EditArrival.BEFORE_SAVE);
+            if (!races.isEmpty()) {
+                run = new IntentRun(seed, features, release);
+                SaveRace.compare(races, run.playSteps(steps, EditArrival.AFTER_SAVE));
+            }
             return Optional.empty();
         } catch (Violation violation) {
-            return Optional.of(violation);
+            return Optional.of(new FailedPlay(violation, run.order.transcript));
         }
     }
 
+    private List<SaveRace> playSteps(List<Integer> steps, EditArrival arrival) {
+        steps.stream().filter(step -> step < STEPS).forEach(this::step);
+        users.forEach(user -> user.logIn(order));
+        settle();
+        checkAtRest();
+        return steps.stream()
+                .filter(step -> step >= STEPS && features.contains(IntentFeature.RACES))
+                .map(step -> race(step, arrival))
+                .toList();
+    }
+
+    /** A user of the newest app saves a form, while a colleague changes the order. The peers begin and end at rest. */
+    private SaveRace race(int step, EditArrival arrival) {
+        SplittableRandom random = randomOf(step);
+        int number = random.nextBoolean() ? 1 : 3;
+        OrderUser saver = users.get(number);
+        OrderUser colleague = users.get((number + random.nextInt(1, users.size())) % users.size());
+        int serial = 10 * step;
+        order.transcript.add("- the next edits reach " + address(number) + " " + arrival);
+        saver.create(order, random.split(), serial);
+        settle();
+        Runnable save = saver.fillInForm(order, colleague, random.split(), serial + 1);
+        if (arrival == EditArrival.AFTER_SAVE) {
+            isolate(number);
+        }
+        if (features.contains(IntentFeature.DELETIONS) && random.nextInt(6) == 0) {
+            colleague.delete(order, random.split(), serial + 2);
+        } else if (colleague.hasForms() && random.nextBoolean()) {
+            colleague.fillInForm(order, colleague, random.split(), serial + 2).run();
+        } else {
+            colleague.edit(order, random.split(), serial + 2);
+        }
+        time.runUntil(time.nowUs() + BEYOND_SKEW_US);
+        saver.visit(order, screen -> {
+            if (arrival == EditArrival.BEFORE_SAVE && !screen.hasReceivedAll()) {
+                throw new Violation("convergence", "an edit does not reach " + address(number));
+            }
+        });
+        save.run();
+        settle();
+        checkAtRest();
+        List<SaveRace> outcome = new ArrayList<>();
+        saver.visit(order, screen -> outcome.add(new SaveRace(screen.stored, screen.valuesAndSiblings())));
+        return outcome.getFirst();
+    }
+
+    private SplittableRandom randomOf(int step) {
+        return new SplittableRandom(seed * (STEPS + RACES) + step).split();
+    }
+
     private void step(int step) {
-        SplittableRandom random = new SplittableRandom(seed * STEPS + step).split();
+        SplittableRandom random = randomOf(step);
         int number = random.nextInt(users.size());
         disturb(number, random.split());
         users.get(number).act(order, random.split(), step + 1);
@@ -114,12 +185,7 @@ public final class IntentRun {
     private void disturb(int number, SplittableRandom random) {
         OrderUser user = users.get(number);
         switch (random.nextInt(30)) {
-            case 0, 1 -> {
-                for (int other = 0; other < users.size(); other++) {
-                    network.cut(address(number), address(other));
-                    network.cut(address(other), address(number));
-                }
-            }
+            case 0, 1 -> isolate(number);
             case 2 -> network.cut(address(number), address(random.nextInt(users.size())));
             case 3, 4, 5 -> network.healAll();
             case 6 -> network.resetOne();
@@ -133,7 +199,23 @@ public final class IntentRun {
                     user.visit(order, OrderScreen::evict);
                 }
             }
-            default -> {}
+            case 10, 11 -> {
+                if (number > 0 && features.contains(IntentFeature.LOGOUTS)) {
+                    user.logOut(order);
+                }
+            }
+            default -> {
+                if (random.nextBoolean()) {
+                    user.logIn(order);
+                }
+            }
+        }
+    }
+
+    private void isolate(int number) {
+        for (int other = 0; other < users.size(); other++) {
+            network.cut(address(number), address(other));
+            network.cut(address(other), address(number));
         }
     }
 

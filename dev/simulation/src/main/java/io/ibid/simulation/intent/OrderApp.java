@@ -22,7 +22,10 @@ enum OrderApp {
     /** Imitates {@link #RELEASED} on this build: its INSERT restarts the counters that it declares. */
     IMITATED(RELEASED.definitions),
 
-    /** A backend at a server that has no schema. */
+    /** An app without a schema, whose statements declare the types. */
+    INLINE(RELEASED.definitions),
+
+    /** An app or a backend that declares nothing. */
     UNDECLARED("");
 
     private final String definitions;
@@ -32,12 +35,12 @@ enum OrderApp {
     }
 
     String schema() {
-        return this == IMITATED || this == UNDECLARED ? "" : declaration();
+        return this == IMITATED || this == INLINE || this == UNDECLARED ? "" : declaration();
     }
 
     /** Returns the collection as the app's statements name it. */
     String collection() {
-        return this == IMITATED ? declaration() : "orders";
+        return this == IMITATED || this == INLINE ? declaration() : "orders";
     }
 
     String insertDirective() {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** An app's access to one order during one transaction. It checks the order before and after a write, and the warnings. */
@@ -23,6 +24,7 @@ final class OrderScreen {
 
     private final String user;
     private final OrderApp app;
+    private final boolean isLoggedOut;
     private final OrderHistory history;
     private final OrderTransaction transaction;
     private final List<Intent> received;
@@ -36,7 +38,8 @@ final class OrderScreen {
     /** What a server without the schema would show of {@link #stored}. */
     private final Value.Struct undeclared;
 
-    OrderScreen(String user, OrderApp app, OrderHistory history, OrderTransaction transaction) {
+    OrderScreen(String user, OrderApp app, boolean isLoggedOut, OrderHistory history, OrderTransaction transaction) {
+        this.isLoggedOut = isLoggedOut;
         this.user = user;
         this.app = app;
         this.history = history;
@@ -52,6 +55,9 @@ final class OrderScreen {
     void check(List<Intent> intents, Value.Struct order, boolean isFinal) {
         if (app == OrderApp.RELEASED || IntentOracle.exists(intents)) {
             IntentOracle.check(intents, order, isFinal);
+            Value notes = row(succeed(OrderApp.UNDECLARED, "SELECT siblings(note) AS notes FROM orders" + where()))
+                    .get("notes");
+            IntentOracle.checkSiblings(intents, "note", OrderValues.siblingValues(notes));
         } else if (order.isEmpty()) {
             IntentOracle.check(intents, readHusk(), isFinal);
         } else {
@@ -66,6 +72,20 @@ final class OrderScreen {
     /** Returns the order or its husk, on which all peers must agree. Release 0.5.0 shows a husk as an order. */
     Value.Struct orderOrHusk() {
         return stored.isEmpty() ? husk : stored;
+    }
+
+    /** Returns each value of the order by its path, and the siblings of those that are in conflict. */
+    Map<String, String> valuesAndSiblings() {
+        Map<String, String> all = new TreeMap<>();
+        OrderValues.byPath(stored).forEach((path, value) -> all.put(path, print(value)));
+        String query = "SELECT conflicts(o) AS conflicts FROM orders o" + where();
+        for (Value.Struct conflict :
+                OrderValues.elements(row(succeed(OrderApp.RELEASED, query)).get("conflicts"))) {
+            all.put(
+                    "siblings of " + print(conflict.get("path")),
+                    OrderValues.siblingValues(conflict.get("values")).toString());
+        }
+        return all;
     }
 
     boolean hasReceivedAll() {
@@ -95,6 +115,12 @@ final class OrderScreen {
     Value.Struct read() {
         StatementReply reply = select(app);
         Value.Struct order = row(reply);
+        if (app == OrderApp.INLINE && isSplit("guests") && !IntentOracle.reinsertsPlainNumber(received)) {
+            throw new Violation(
+                    "counter",
+                    "guests is " + print(stored.get("guests")) + ", but without a declaration "
+                            + print(undeclared.get("guests")));
+        }
         if (app == OrderApp.OLD || app == OrderApp.NEW) {
             SPLITTABLE.stream()
                     .filter(this::isSplit)
@@ -108,7 +134,7 @@ final class OrderScreen {
     }
 
     /**
-     * Runs a statement, which must have the intended effect at once.
+     * Runs a statement, which must have the intended effect at once. After a logout, it must fail instead.
      *
      * @param mayBeRejected whether it may instead change nothing, and name the directive that shows hidden values
      */
@@ -128,12 +154,12 @@ final class OrderScreen {
         String error = reply.error();
         List<Intent> meant =
                 intent.isCreation && !husk.isEmpty() ? List.of(discardHusk(intent), intent) : List.of(intent);
-        if (error == null) {
+        if (isLoggedOut && receipt != null) {
+            throw new Violation("logout", user + " writes after a logout");
+        } else if (error == null) {
             effective.addAll(meant);
-        } else if (mayBeRejected
-                && error.startsWith("QUERY_EVALUATION")
-                && (error.contains("rows") || error.contains("position.floor"))
-                && error.contains("#undeclared")) {
+        } else if ((isLoggedOut && error.startsWith("PERMISSION_DENIED"))
+                || (mayBeRejected && namesHiddenValues(error))) {
             history.transcript.add("    error: " + error);
         } else {
             throw new Violation("statement", error);
@@ -147,6 +173,12 @@ final class OrderScreen {
             checkSplitWarnings(reply, after);
         }
         return reply;
+    }
+
+    private static boolean namesHiddenValues(String error) {
+        return error.startsWith("QUERY_EVALUATION")
+                && (error.contains("rows") || error.contains("position.floor"))
+                && error.contains("#undeclared");
     }
 
     /** A user who creates an order again wants nothing of the deleted one. Returns that part of the creation. */
@@ -164,7 +196,8 @@ final class OrderScreen {
         for (String field : SPLITTABLE) {
             boolean isSplitAfter = !after.get(field).equals(undeclaredAfter.get(field));
             hasSplit |= isSplitAfter || isSplit(field);
-            if (isSplitAfter ? isUndivided(field) : isSplit(field)) {
+            boolean isExempt = field.equals("guests") && IntentOracle.reinsertsPlainNumber(received);
+            if (!isExempt && (isSplitAfter ? isUndivided(field) : isSplit(field))) {
                 requireWarning("split write", reply, field, SPLIT_REMEDY);
             }
         }

@@ -2,18 +2,23 @@ package io.ibid.simulation.intent;
 
 import io.ibid.core.value.Value;
 import io.ibid.simulation.intent.OrderDraft.OrderEdit;
-import io.ibid.simulation.intent.StatementPeer.StatementReply;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A user of one peer, who works on orders with the guide's statements. */
 final class OrderUser {
+    private static final int EDITS_MAX = 5;
+
     final StatementPeer peer;
     private final String name;
     private final OrderApp app;
@@ -21,6 +26,8 @@ final class OrderUser {
 
     /** The copy that the open form has read, or null. */
     private Value.@Nullable Struct openForm;
+
+    private boolean isLoggedOut;
 
     OrderUser(String name, StatementPeer peer, OrderApp app, Set<IntentFeature> features) {
         this.name = name + " (" + app + ")";
@@ -31,12 +38,72 @@ final class OrderUser {
 
     /** Runs a transaction on an order. */
     void visit(OrderHistory order, Consumer<OrderScreen> work) {
-        peer.transact(OrderHistory.ID, transaction -> work.accept(new OrderScreen(name, app, order, transaction)));
+        peer.transact(
+                OrderHistory.ID,
+                transaction -> work.accept(new OrderScreen(name, app, isLoggedOut, order, transaction)));
     }
 
     /** Does one random thing with an order. No other call has the same {@code serial}. */
     void act(OrderHistory order, SplittableRandom random, int serial) {
         visit(order, screen -> new UserTurn(screen, random, serial).play());
+    }
+
+    /** Creates the order, unless the user sees one. */
+    void create(OrderHistory order, SplittableRandom random, int serial) {
+        visit(order, screen -> new UserTurn(screen, random, serial).create());
+    }
+
+    /**
+     * Makes different edits of the order, which must exist, with the serials from this one on. None takes another back,
+     * because a form cannot tell a restored value from the one that it has read.
+     */
+    void edit(OrderHistory order, SplittableRandom random, int firstSerial) {
+        Set<OrderEdit> made = EnumSet.noneOf(OrderEdit.class);
+        IntStream.range(firstSerial, firstSerial + EDITS_MAX)
+                .forEach(serial ->
+                        visit(order, screen -> new UserTurn(screen, random, serial).edit(screen.read(), made::add)));
+    }
+
+    void delete(OrderHistory order, SplittableRandom random, int serial) {
+        visit(order, screen -> new UserTurn(screen, random, serial).delete());
+    }
+
+    /**
+     * Reads the order, which must exist, and edits it in a form. Returns the action that saves the form. Its intent
+     * follows only what the form has read, whatever arrives until the save.
+     */
+    Runnable fillInForm(OrderHistory order, OrderUser colleague, SplittableRandom random, int serial) {
+        // A save keeps the hidden rows that it finds, so the order of arrival matters if another app changes those.
+        Set<OrderEdit> omitted = colleague.app == app ? Set.of() : Set.of(OrderEdit.ROWS);
+        List<Consumer<OrderScreen>> save = new ArrayList<>();
+        visit(order, screen -> {
+            UserTurn turn = new UserTurn(screen, random, serial);
+            Value.Struct read = screen.read();
+            OrderDraft draft = turn.fillIn(read, omitted);
+            save.add(present -> turn.save(present, read, draft));
+        });
+        return () -> visit(order, save.getFirst());
+    }
+
+    boolean hasForms() {
+        return !app.isReleased();
+    }
+
+    void logOut(OrderHistory order) {
+        // Release 0.5.0 lets a user write after a logout.
+        if (!isLoggedOut && app != OrderApp.RELEASED) {
+            order.transcript.add("- " + name + " logs out");
+            isLoggedOut = true;
+            peer.logOut();
+        }
+    }
+
+    void logIn(OrderHistory order) {
+        if (isLoggedOut) {
+            order.transcript.add("- " + name + " logs in");
+            isLoggedOut = false;
+            peer.logIn();
+        }
     }
 
     private final class UserTurn {
@@ -57,12 +124,11 @@ final class OrderUser {
             Value.Struct form = openForm;
             int choice = random.nextInt(100);
             if (choice < 35 && form != null) {
-                save(form, shown);
+                saveOpenForm(form, shown);
             } else if (shown.isEmpty() || choice >= 97) {
                 create();
             } else if (choice >= 90 && features.contains(IntentFeature.DELETIONS)) {
-                intent.removed.add(Intent.ORDER);
-                screen.write(intent, "DELETE FROM orders" + screen.where(), Map.of(), false);
+                delete();
             } else if (choice >= 75 && choice < 90 && app == OrderApp.UNDECLARED) {
                 if (random.nextBoolean() && screen.isCounter("guests")) {
                     setCounter(shown);
@@ -73,24 +139,34 @@ final class OrderUser {
             } else if (choice >= 85 && choice < 90 && features.contains(IntentFeature.STOCKTAKING)) {
                 setCounter(shown);
             } else {
-                OrderDraft draft = draft(shown);
-                List<OrderEdit> edits = possibleEdits();
-                OrderEdit edit = random.nextInt(4) == 0 ? OrderEdit.COUNT : edits.get(random.nextInt(edits.size()));
-                if (app != OrderApp.UNDECLARED || edit != OrderEdit.POSITION) {
-                    draft.edit(edit).ifPresent(clause -> update(clause, draft.replacesHiddenValues()));
-                }
+                edit(shown, any -> true);
             }
-            if (form == null && !shown.isEmpty() && !app.isReleased() && features.contains(IntentFeature.FORMS)) {
+            if (form == null && !shown.isEmpty() && hasForms() && features.contains(IntentFeature.FORMS)) {
                 openForm = shown;
             }
         }
 
-        private void create() {
+        void edit(Value.Struct shown, Predicate<OrderEdit> isAllowed) {
+            OrderDraft draft = draft(shown);
+            List<OrderEdit> edits = possibleEdits();
+            OrderEdit edit = random.nextInt(4) == 0 ? OrderEdit.COUNT : edits.get(random.nextInt(edits.size()));
+            if (isAllowed.test(edit) && (app != OrderApp.UNDECLARED || edit != OrderEdit.POSITION)) {
+                draft.edit(edit).ifPresent(clause -> update(clause, draft.replacesHiddenValues()));
+            }
+        }
+
+        void delete() {
+            intent.removed.add(Intent.ORDER);
+            screen.write(intent, "DELETE FROM orders" + screen.where(), Map.of(), false);
+        }
+
+        void create() {
             OrderDraft draft = draft(Value.Struct.EMPTY.with("_id", Value.of(OrderHistory.ID)));
             draft.create();
             boolean isNew = screen.stored.isEmpty();
             String policy = isNew && random.nextBoolean() ? "" : " ON ID CONFLICT DO NOTHING";
             intent.isCreation = isNew;
+            intent.insertsPlainNumbers = app == OrderApp.UNDECLARED;
             screen.write(
                     intent.isCreation ? intent : screen.newIntent(),
                     app.insertDirective() + "INSERT INTO " + app.collection() + " DOCUMENTS (:order)" + policy,
@@ -107,14 +183,23 @@ final class OrderUser {
             update((random.nextBoolean() ? "SET guests = " : "APPLY guests RESTART WITH ") + number, false);
         }
 
-        private void save(Value.Struct read, Value.Struct shown) {
-            openForm = null;
+        /** Edits the copy that a form has read. */
+        OrderDraft fillIn(Value.Struct read, Set<OrderEdit> omitted) {
             OrderDraft draft = draft(read);
             for (OrderEdit edit : possibleEdits()) {
-                if (random.nextInt(3) == 0) {
+                // Without a declaration, a form cannot tell a count from another number until a counter is stored.
+                boolean overwritesCount =
+                        edit == OrderEdit.COUNT && app == OrderApp.UNDECLARED && !screen.isCounter("guests");
+                if (random.nextInt(3) == 0 && !overwritesCount && !omitted.contains(edit)) {
                     draft.edit(edit);
                 }
             }
+            return draft;
+        }
+
+        private void saveOpenForm(Value.Struct read, Value.Struct shown) {
+            openForm = null;
+            OrderDraft draft = fillIn(read, Set.of());
             if (!commonLines(read, shown).equals(commonLines(shown, read))) {
                 intent.sequence = List.of();
             }
@@ -130,22 +215,29 @@ final class OrderUser {
                         draft.replacesHiddenValues());
                 return;
             }
-            String save = "UPDATE orders APPLY CHANGES FROM :read TO :edited WHERE _id = :id";
-            Map<String, Value> arguments =
-                    Map.of("read", read, "edited", draft.copy(), "id", Value.of(OrderHistory.ID));
-            if (shown.isEmpty()) {
-                screen.requireNoDocument(save, arguments);
-                return;
-            }
             // A user does not mean to free a seat that a colleague has given to another guest since the reading.
             Map<String, Value> before = OrderValues.byPath(read);
             Map<String, Value> now = OrderValues.byPath(shown);
             intent.removed.removeIf(
                     path -> path.startsWith("seats.") && !Objects.equals(before.get(path), now.get(path)));
-            StatementReply reply = screen.write(intent, save, arguments, draft.replacesHiddenValues());
-            if (reply.error() == null && random.nextBoolean()) {
+            if (save(screen, read, draft) && random.nextBoolean()) {
                 openForm = draft.copy(); // the form stays open
             }
+        }
+
+        /** Saves a form, in this turn's transaction or a later one, and returns whether that has succeeded. */
+        boolean save(OrderScreen present, Value.Struct read, OrderDraft draft) {
+            String save = "UPDATE " + app.collection() + " APPLY CHANGES FROM :read TO :edited WHERE _id = :id";
+            Map<String, Value> arguments =
+                    Map.of("read", read, "edited", draft.copy(), "id", Value.of(OrderHistory.ID));
+            if (present.stored.isEmpty()) {
+                present.requireNoDocument(save, arguments);
+                return false;
+            }
+            intent.read = OrderValues.byPath(read.with("lines", Value.MISSING));
+            return present.write(intent, save, arguments, draft.replacesHiddenValues())
+                            .error()
+                    == null;
         }
 
         /** Without a schema, an app sees no list, and only a stored value tells a save the type of its field. */

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Reads the parts of an order. An absent object, array or number counts as empty or 0. */
 final class OrderValues {
@@ -49,6 +51,13 @@ final class OrderValues {
         return elements(order.get("lines")).stream()
                 .map(line -> text(line, "_id"))
                 .toList();
+    }
+
+    /** Returns the different values in a result of {@code siblings}, as JSON. */
+    static Set<String> siblingValues(Value siblings) {
+        Set<String> values = new TreeSet<>();
+        elements(siblings).forEach(sibling -> values.add(print(sibling.get("value"))));
+        return values;
     }
 
     /** Returns a modifiable copy of an array's objects. */

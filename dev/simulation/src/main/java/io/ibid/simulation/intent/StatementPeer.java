@@ -14,6 +14,11 @@ public interface StatementPeer {
 
     void kill(boolean isPowerCut);
 
+    /** Logs the peer's user in, also for later starts. */
+    void logIn();
+
+    void logOut();
+
     /** Runs a transaction on one order, and waits until it is durable. */
     void transact(String id, Consumer<OrderTransaction> work);
 

@@ -149,7 +149,9 @@ public final class HiddenStarts {
         }
         if (isOfDeletedCounter) {
             // The deleted counter had this epoch too, and a late share of it includes what was deleted.
-            hidden.keySet().removeIf(dot -> !isUnknownToDeletion(dot, from, sides) && (conversion == null || dot.compareTo(conversion) < 0));
+            hidden.keySet()
+                    .removeIf(dot -> !isUnknownToDeletion(dot, from, sides)
+                            && (conversion == null || dot.compareTo(conversion) < 0));
         }
         boolean isAbsent = !Variants.isPresent(slot, epoch);
         boolean mustCount = hasCopiesOf(from)
