@@ -69,7 +69,8 @@ final class SelectionCheck implements Cursor {
         if (!rows.next()) {
             return false;
         }
-        Row row = execution.current();
+        boolean readsFields = risks.condition() != null || !fields.isEmpty() || !exclusions.isEmpty();
+        Row row = readsFields ? fetchCurrent() : execution.current();
         requireSameAsInSql(row);
         if (isFirstRow) {
             // "Insert what is not there yet" begins with an empty collection.
@@ -86,6 +87,16 @@ final class SelectionCheck implements Cursor {
     @Override
     public void close() {
         rows.close();
+    }
+
+    /** Puts the current row's document into the scope. An index may have decided the condition without reading it. */
+    private Row fetchCurrent() {
+        Row row = execution.current();
+        Row document = selected.system() ? null : source.find(selected.collection(), row.documentId(), selected.typing());
+        if (document != null) {
+            scope.rows[0] = document;
+        }
+        return execution.current();
     }
 
     private void requireSameAsInSql(Row row) {
