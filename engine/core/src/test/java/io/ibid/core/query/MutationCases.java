@@ -143,7 +143,8 @@ final class MutationCases extends SelectCases {
         List<String> apply = new ArrayList<>();
         List<String> set = new ArrayList<>();
         List<String> unset = new ArrayList<>();
-        if (maybe(5)) {
+        boolean saves = maybe(5);
+        if (saves) {
             apply.add(join(keyword("CHANGES FROM"), savedCopy(), keyword("TO"), savedCopy()));
         }
 
@@ -188,7 +189,7 @@ final class MutationCases extends SelectCases {
                 apply.isEmpty() ? "" : join("APPLY", String.join(",", apply)),
                 set.isEmpty() ? "" : join(keyword("SET"), String.join("," + GAP, set)),
                 unset.isEmpty() ? "" : join("UNSET", String.join(",", unset)),
-                where(),
+                saves && !maybe(3) ? "" : where(), // a save fails if it finds no document
                 total(),
                 returning());
     }

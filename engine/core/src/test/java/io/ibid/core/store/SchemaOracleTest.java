@@ -8,6 +8,7 @@ import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.read.Published;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -194,9 +196,19 @@ public final class SchemaOracleTest {
             String text = filled(pick(List.of("DELETE FROM c", "EVICT FROM c", "UPDATE c SET s = 'tea'")) + " WHERE @");
             try (SearchedStore model = model(state, document -> true)) {
                 Transaction abandoned = own.store.store.head().transaction(own.store.settings);
-                assertThat(query(abandoned, text))
+                assertThat(outcomeOf(() -> query(abandoned, text)))
                         .as("%s", text)
-                        .containsExactlyInAnyOrderElementsOf(model.run(text, Value.NULL));
+                        .containsExactlyInAnyOrderElementsOf(outcomeOf(() -> model.run(text, Value.NULL)));
+            }
+        }
+
+        /** The store must refuse a test for NULL exactly where the model does. */
+        private static List<Object> outcomeOf(Supplier<List<?>> mutation) {
+            try {
+                return List.copyOf(mutation.get());
+            } catch (QueryException refusal) {
+                assertThat(refusal).hasMessageContaining("a missing field is not NULL");
+                return List.of("refused");
             }
         }
 
