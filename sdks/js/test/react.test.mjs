@@ -13,6 +13,7 @@ import { testRenders } from './support/react-renders.mjs';
 await build({
   stdin: {
     contents: `export { Activity, createElement, StrictMode, Suspense, startTransition, useEffect, useState } from 'react';
+      export { flushSync } from 'react-dom';
       export { createRoot } from 'react-dom/client'; export * from '@ibid/sdk/react';`,
     resolveDir: project(),
   },

@@ -14,19 +14,21 @@ class Attempt {
   readonly firstCall: QueryCall;
   readonly volatility: Volatility;
   readonly ended: Promise<void>;
+  /** The keys of all calls that have suspended. */
+  readonly calls = new Set<string>();
   hasEnded = false;
-  suspensions = 0;
 
   constructor(firstCall: QueryCall, volatility: Volatility, load: Promise<void>) {
     this.firstCall = firstCall;
     this.volatility = volatility;
+    this.calls.add(keyOf('', firstCall));
     this.ended = this.#end(load);
   }
 
   async #end(load: Promise<void>): Promise<void> {
     await load;
-    for (let seen = -1; this.volatility.hasSuspects && seen !== this.suspensions; ) {
-      seen = this.suspensions;
+    for (let seen = -1; this.volatility.hasSuspects && seen !== this.calls.size; ) {
+      seen = this.calls.size;
       await new Promise((resolve) => setTimeout(resolve, QUIET_MS));
     }
     this.hasEnded = true;
@@ -44,8 +46,8 @@ function shapeOf({ query }: QueryCall): string {
 export function volatilityInRetries(ditto: Ditto, call: QueryCall): Volatility {
   const ofDitto = attempts.get(ditto);
   const attempt = ofDitto?.get(shapeOf(call));
-  if (attempt?.hasEnded && keyOf('', attempt.firstCall) === keyOf('', call)) {
-    ofDitto?.delete(shapeOf(call)); // the component has come back for its result
+  if (attempt?.hasEnded && attempt.calls.has(keyOf('', call))) {
+    ofDitto?.delete(shapeOf(call)); // a component has come back for its result
     return Volatility.NONE;
   }
   return attempt?.volatility ?? Volatility.NONE;
@@ -58,7 +60,7 @@ export function suspend(ditto: Ditto, call: QueryCall, load: Promise<void>): Pro
   const shape = shapeOf(call);
   const former = ofDitto.get(shape);
   if (former && !former.hasEnded) {
-    former.suspensions++;
+    former.calls.add(keyOf('', call));
     return former.volatility.hasSuspects ? Promise.all([load, former.ended]) : load;
   }
   const volatility = former?.volatility.afterResult(former.firstCall, call) ?? Volatility.NONE;

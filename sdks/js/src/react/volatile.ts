@@ -9,12 +9,20 @@ import { useLive } from './source.ts';
 
 /** A real change can coincide with a result, but hardly this often in a row. */
 const MISSED_RESULTS_MAX = 3;
+/** Within a shorter time, even a clock may give the same value twice. */
+const STEADY_MS = 100;
 const TEXT = 'the text';
 
 /** Names the parts of a call as a message does. */
 function partsOf({ query, args }: QueryCall): Map<string, unknown> {
   const named = Object.entries(args ?? {}).map(([name, value]) => [`the argument :${name}`, value] as const);
   return new Map<string, unknown>([[TEXT, query], ...named]);
+}
+
+function changedParts(former: QueryCall, next: QueryCall): string[] {
+  const before = partsOf(former);
+  const changed = [...partsOf(next)].filter(([part, value]) => keyOf('', value) !== keyOf('', before.get(part)));
+  return changed.map(([part]) => part);
 }
 
 /** What the renders so far have shown about the parts of a call. It is immutable, because React may abandon a render. */
@@ -38,10 +46,7 @@ export class Volatility {
 
   /** Compares the call that has got a result with the call of the render that this result has caused. */
   afterResult(answered: QueryCall, next: QueryCall): Volatility {
-    const before = partsOf(answered);
-    const changed = [...partsOf(next)]
-      .filter(([part, value]) => !this.parts.includes(part) && keyOf('', value) !== keyOf('', before.get(part)))
-      .map(([part]) => part);
+    const changed = changedParts(answered, next).filter((part) => !this.parts.includes(part));
     const again = changed.filter((part) => this.#suspects.includes(part));
     if (again.length === 0) {
       return new Volatility(this.parts, changed, 1);
@@ -49,6 +54,12 @@ export class Volatility {
     return this.#missedResults + 1 < MISSED_RESULTS_MAX
       ? new Volatility(this.parts, again, this.#missedResults + 1)
       : new Volatility([...this.parts, ...again], [], 0);
+  }
+
+  /** Compares the calls of two renders that were some time apart. A part that has stayed only seemed volatile, as a dragged slider can. */
+  afterPause(former: QueryCall, next: QueryCall): Volatility {
+    const parts = changedParts(former, next).filter((part) => this.parts.includes(part));
+    return parts.length === this.parts.length ? this : new Volatility(parts, [], 0);
   }
 
   /** The volatile parts do not identify the source, which follows them in the background. */
@@ -72,17 +83,28 @@ export class Volatility {
   }
 }
 
+interface CommittedRender {
+  readonly call: QueryCall;
+  readonly volatility: Volatility;
+  readonly atMs: number;
+  /** Whether the query has had a result since. */
+  isOutdated(): boolean;
+}
+
+function volatilitySince(last: CommittedRender, call: QueryCall): Volatility {
+  const hasPaused = last.volatility.parts.length > 0 && Date.now() - last.atMs >= STEADY_MS;
+  const known = hasPaused ? last.volatility.afterPause(last.call, call) : last.volatility;
+  return last.isOutdated() ? known.afterResult(last.call, call) : known;
+}
+
 /** Returns the state of a query, whose arguments may be volatile. */
 export function useLiveQuery<T>(ditto: Ditto, call: QueryCall, options?: QueryOptions): QueryState<T> {
-  const committed = useRef<{ call: QueryCall; volatility: Volatility; isOutdated(): boolean } | undefined>(undefined);
-  const last = committed.current;
-  const volatility = last?.isOutdated()
-    ? last.volatility.afterResult(last.call, call)
-    : (last?.volatility ?? Volatility.NONE);
+  const committed = useRef<CommittedRender | undefined>(undefined);
+  const volatility = committed.current ? volatilitySince(committed.current, call) : Volatility.NONE;
   const [state, source] = useLive(volatility.request<T>(ditto, call, options));
   useInsertionEffect(() => {
     volatility.warn(call, committed.current?.volatility);
-    committed.current = { call, volatility, isOutdated: () => source.getState() !== state };
+    committed.current = { call, volatility, atMs: Date.now(), isOutdated: () => source.getState() !== state };
   });
   return state;
 }

@@ -82,6 +82,53 @@ export async function testRenders(t, tab) {
     assert.deepEqual(wrongRows, []);
   });
 
+  for (const hook of ['useQuery', 'useSuspenseQuery']) {
+    await t.test(`${hook} never shows former rows for an argument that changes faster than its results`, async () => {
+      const wrongRows = await tab.run(async (_sdk, hook) => {
+        const wrong = [];
+        // biome-ignore lint/correctness/noComponentHookFactories: this function travels to the page, and runs once
+        function Row({ n }) {
+          const [row] = react[hook]("SELECT :n AS n FROM invites WHERE _id = 'b'", { n }).data;
+          if (row && row.n !== n) wrong.push(n);
+          return row?.n;
+        }
+        const { root, shows } = mount(null);
+        for (let n = 0; n <= 60; n++) {
+          react.flushSync(() => root.render(provide(react.createElement(Row, { n })))); // as a keystroke does
+          await new Promise((resolve) => setTimeout(resolve, n % 4));
+        }
+        await shows('60');
+        root.unmount();
+        return wrong;
+      }, hook);
+      assert.deepEqual(wrongRows, []);
+    });
+  }
+
+  await t.test('an argument that only seemed to change with every render identifies its rows again', async () => {
+    const wrongRows = await tab.run(async () => {
+      const wrong = [];
+      let renders = 0;
+      // biome-ignore lint/correctness/noComponentHookFactories: this function travels to the page, and runs once
+      function Row({ fixed }) {
+        const n = fixed ?? ++renders;
+        const [row] = react.useQuery("SELECT :n AS n FROM invites WHERE _id = 'b'", { n }).data;
+        if (n === -2 && row && row.n !== n) wrong.push(row.n);
+        return row && (row.n < 0 ? row.n : 'rows');
+      }
+      const { root, shows } = mount(null);
+      for (const fixed of [undefined, -1, -2]) {
+        root.render(provide(react.createElement(Row, { fixed })));
+        await shows(String(fixed ?? 'rows'));
+        await new Promise((resolve) => setTimeout(resolve, 150));
+        react.flushSync(() => root.render(provide(react.createElement(Row, { fixed }))));
+      }
+      root.unmount();
+      return wrong;
+    });
+    assert.deepEqual(wrongRows, []);
+  });
+
   await t.test('a hidden Activity keeps the state below a provider with a promise', async () => {
     const states = await tab.run(async () => {
       const { createElement: h, Activity, useEffect, useState } = react;
