@@ -245,7 +245,8 @@ int main(int count, char **words) {
     require("sync.start", json_object());
     puts(HELP);
     watch(OBSERVER, "store.observe",
-          json_pack("{s:s}", "query", "SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id"));
+          json_pack("{s:s}", "query",
+                    "SELECT * FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id"));
     pthread_t receiver;
     if (pthread_create(&receiver, NULL, receive, (void *)chosen.token) != 0) {
         fail("pthread_create", "cannot start a thread");

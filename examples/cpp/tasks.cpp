@@ -68,8 +68,9 @@ std::shared_ptr<ditto::Ditto> open_database(const Options &options) {
 class TaskList {
 public:
     explicit TaskList(const ditto::Store &store) : store_(store) {
-        observer_ = store_.register_observer("SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id",
-                                             [this](const ditto::QueryResult &result) { show(result); });
+        observer_ = store_.register_observer(
+            "SELECT * FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id",
+            [this](const ditto::QueryResult &result) { show(result); });
     }
 
     void execute(const std::string &line) {

@@ -83,7 +83,8 @@ internal sealed class TaskList(DittoStore store)
     private async Task RunAsync()
     {
         Console.WriteLine(Help);
-        using var observer = store.RegisterObserver("SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id", result =>
+        const string query = "SELECT * FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id";
+        using var observer = store.RegisterObserver(query, result =>
         {
             shown = result.Items.ConvertAll(item => item.Deserialize<Item>());
             Print();

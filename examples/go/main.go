@@ -63,7 +63,7 @@ func run() error {
 	}
 	fmt.Println(help)
 	tasks := &list{store: db.Store()}
-	query := "SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id"
+	query := "SELECT * FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id"
 	if _, err := db.Store().RegisterObserver(query, nil, tasks.show); err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ from ibid import QueryResult, Store
 
 from schema_generated import Tasks
 
-TASKS = "SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id"
+TASKS = "SELECT * FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id"
 HELP = "Commands: add TITLE, done N, undo N, rename N TITLE, remove N, quit"
 
 

@@ -9,6 +9,7 @@ import 'dart:io';
 import 'package:ibid/ibid.dart';
 
 const _help = 'add TEXT · done N · undo N · remove N · list · quit';
+const _query = 'SELECT * FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id';
 const _usage = 'Options: --data FOLDER, --shared-key FILE, --listen PORT, --connect PORT, --server URL, --token TOKEN';
 
 Future<void> main(List<String> arguments) async {
@@ -80,9 +81,7 @@ final class _TaskList {
 
   Future<void> run() async {
     print(_help);
-    _store.registerObserver('SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id').changes.listen((
-      result,
-    ) {
+    _store.registerObserver(_query).changes.listen((result) {
       _shown = [for (final item in result.items) item.value];
       _print();
     });

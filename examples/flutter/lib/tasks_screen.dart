@@ -55,7 +55,7 @@ final class _TasksScreenState extends State<TasksScreen> {
         Padding(padding: const EdgeInsets.all(16), child: _buildForm()),
         Expanded(
           child: DittoQueryBuilder(
-            query: 'SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id',
+            query: 'SELECT * FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id',
             builder: _buildList,
           ),
         ),

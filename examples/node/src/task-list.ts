@@ -1,7 +1,7 @@
 import type { Store } from '@ibid/sdk';
 import type { Tasks } from './schema.generated.ts';
 
-const TASKS = 'SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id';
+const TASKS = 'SELECT * FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id';
 
 export const HELP = 'Commands: add TITLE, done N, undo N, rename N TITLE, remove N, quit';
 

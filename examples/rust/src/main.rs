@@ -30,6 +30,7 @@ struct Task {
     #[serde(rename = "_id")]
     id: String,
     title: String,
+    #[serde(default)]
     done: bool,
 }
 
@@ -65,7 +66,8 @@ async fn run() -> Result<()> {
     // The tasks as they are numbered on the screen.
     let shown = Arc::new(Mutex::new(Vec::new()));
     let updated = shown.clone();
-    let query = "SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id";
+    let query =
+        "SELECT * FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id";
     let _observer = ditto.store().register_observer(query, move |result| {
         let mut tasks = updated.lock().unwrap();
         tasks.clear();

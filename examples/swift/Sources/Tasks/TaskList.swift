@@ -25,7 +25,11 @@ final class TaskList {
 
     init(_ store: DittoStore) throws {
         self.store = store
-        let query = "SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id"
+        // Another app may have omitted the optional fields.
+        let query = """
+            SELECT _id, title, coalesce(done, false) AS done, false AS deleted, coalesce(createdAt, 0) AS createdAt
+            FROM tasks t WHERE coalesce(t.deleted, false) = false ORDER BY t.createdAt, _id
+            """
         try store.registerObserver(query: query) { [weak self] result in
             do {
                 self?.tasks = try result.decode()

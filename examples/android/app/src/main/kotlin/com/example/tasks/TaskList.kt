@@ -36,7 +36,7 @@ data class TasksState(
 
 class TaskList(private val ditto: Ditto) {
     fun observe(): Flow<TasksState> = combine(
-        ditto.store.observe("SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id") { it.decode<Task>() },
+        ditto.store.observe("SELECT * FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id") { it.decode<Task>() },
         ditto.sync.observeUndelivered(),
         ditto.presence.observe(),
         ditto.store.observe("SELECT _id, reason, serialize_json(fields) AS work FROM system:undelivered WHERE reason != 'waiting'") {
