@@ -153,6 +153,38 @@ test('a draft', async (t) => {
     assert.deepEqual([(await read()).guests, draft.error], [3, undefined]);
   });
 
+  await scenario(
+    'keeps an edit of a removed element until discard',
+    MANUAL,
+    async ({ draft, failures, execute, read }) => {
+      draft.data.lines[0].dish = 'tart';
+      draft.data.note = 'typed';
+      await execute("UPDATE orders SET lines = array_delete(lines, 'a')");
+      assert.equal(await draft.save(), false);
+      assert.match(draft.error.message, /lines.a was removed/);
+      assert.deepEqual([(await read()).note, failures], ['typed', [{ lines: [{ _id: 'a', dish: 'tart' }] }]]);
+      draft.data.guests++;
+      assert.equal(await draft.save(), true);
+      assert.deepEqual(draft.unapplied, [
+        { path: ['lines', 'a'], reason: 'removed', edited: { _id: 'a', dish: 'tart' } },
+      ]);
+      draft.discard();
+      assert.deepEqual(draft.unapplied, []);
+    },
+  );
+
+  await scenario('keeps a value that its user never saw as a sibling', MANUAL, async ({ draft, execute }) => {
+    draft.set('note', 'mine');
+    await execute("UPDATE orders SET note = 'theirs'");
+    await until(() => draft.stored.note === 'theirs');
+    assert.equal(await draft.save(), true);
+    const { notes } = (await execute('SELECT siblings(note) AS notes FROM orders')).items[0].value;
+    assert.deepEqual(
+      notes.map(({ value }) => value),
+      ['mine', 'theirs'],
+    );
+  });
+
   for (const removal of ['DELETE', 'EVICT']) {
     await scenario(`keeps its edits after ${removal}`, MANUAL, async ({ draft, execute, read }) => {
       draft.set('note', 'typed');

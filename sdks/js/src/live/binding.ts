@@ -7,7 +7,14 @@ import type { LiveSource, SourceRequest, Stop } from './source.ts';
 import type { DraftActions, DraftState } from './types.ts';
 
 export const QUERY_PROPERTIES = ['data', 'isLoading', 'error'] as const;
-export const DRAFT_PROPERTIES = [...QUERY_PROPERTIES, 'stored', 'isMissing', 'isDirty', 'isSaving'] as const;
+export const DRAFT_PROPERTIES = [
+  ...QUERY_PROPERTIES,
+  'stored',
+  'isMissing',
+  'isDirty',
+  'isSaving',
+  'unapplied',
+] as const;
 export const STATUS_PROPERTIES = [
   'connection',
   'isComplete',

@@ -5,10 +5,18 @@ import { type Changes, FieldEdits } from './field-edits.ts';
 import { focusedEditor } from './focus.ts';
 import { keyOf } from './key.ts';
 import { LiveSource, observeRows, type SourceRequest, type Stop } from './source.ts';
-import type { DraftActions, DraftOptions, DraftState } from './types.ts';
+import type { DraftActions, DraftOptions, DraftState, UnappliedEdit } from './types.ts';
 import { UnloadGuard } from './unload-guard.ts';
 
-const EMPTY = { data: undefined, stored: undefined, isMissing: false, isDirty: false, isSaving: false };
+const NO_EDITS: readonly UnappliedEdit[] = Object.freeze([]);
+const EMPTY = {
+  data: undefined,
+  stored: undefined,
+  isMissing: false,
+  isDirty: false,
+  isSaving: false,
+  unapplied: NO_EDITS,
+};
 
 export function draftRequest(
   ditto: Ditto | null,
@@ -43,6 +51,7 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
   #waiting: { values: Fields } | undefined;
   /** The assignments to a mutable copy of `shown` that are not recorded yet. */
   #assignments: { shown: Fields; editor: Element | undefined; readCopy(): Fields } | undefined;
+  #unapplied = NO_EDITS;
   readonly #unloadGuard = new UnloadGuard();
   #readError: DittoError | undefined;
   #saveError: DittoError | undefined;
@@ -90,6 +99,7 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
     save: () => this.#enqueueSave(),
     discard: () => {
       this.#edits.revert({ ...this.#inFlight?.edited, ...this.#waiting?.values });
+      this.#unapplied = NO_EDITS;
       this.#saveError = undefined;
       this.#refresh();
     },
@@ -204,11 +214,12 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
     this.#edits = new FieldEdits();
     this.#inFlight = undefined;
     this.#latest = undefined;
+    this.#unapplied = NO_EDITS;
     this.#waiting = undefined;
     this.#saveError = undefined;
     if (unsaved) {
       this.#saveError = new DittoError('query/permission-denied', 'The user left before the edits were saved');
-      this.#report(this.#saveError, unsaved);
+      this.#report(this.#saveError, unsaved.edited);
     }
   }
 
@@ -234,11 +245,12 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
     const edits = this.#edits;
     const changes = edits.unsaved(values);
     let error: DittoError | undefined;
+    let unapplied = NO_EDITS;
     this.#waiting = undefined;
     this.#inFlight = changes;
     if (changes) {
       try {
-        await this.#write(changes);
+        unapplied = await this.#write(changes);
         edits.acknowledge(changes);
         this.#isBehind = true;
         if (!this.ditto?.isClosed) {
@@ -246,33 +258,47 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
         }
       } catch (thrown) {
         error = thrown as DittoError;
-        this.#report(error, changes);
+        this.#report(error, changes.edited);
+      }
+      if (unapplied.length > 0) {
+        const paths = unapplied.map(({ path, reason }) => `${path.join('.')} was ${reason}`).join(', ');
+        error = new DittoError('query/execution', `Some edits were not saved, because meanwhile ${paths}`);
+        const fields = Object.entries(changes.edited).filter(([name]) =>
+          unapplied.some(({ path }) => path[0] === name),
+        );
+        this.#report(error, Object.fromEntries(fields));
       }
     }
     const isSameUser = edits === this.#edits;
     if (isSameUser) {
       this.#inFlight = undefined;
       this.#saveError = error;
+      this.#keepUnapplied(unapplied);
       this.#refresh();
     }
     return !error;
   }
 
-  async #write({ read, edited }: Changes): Promise<void> {
-    if (!this.ditto) {
-      throw new DittoError('store/closed', 'The draft has no database yet. Enable the form once it is open');
-    }
-    const { items } = await this.ditto.store.executeSave(
-      `UPDATE ${this.#collection} APPLY CHANGES FROM :read TO :edited WHERE _id = :id RETURNING _id`,
-      { read, edited, id: this.#id },
-    );
-    if (items.length === 0) {
-      const message = `The document of ${this.#collection} was deleted or evicted. Insert the draft's data to keep it`;
-      throw new DittoError('query/execution', message);
+  /** Each keystroke in a removed element reports that element again. */
+  #keepUnapplied(latest: readonly UnappliedEdit[]): void {
+    if (latest.length > 0) {
+      const older = this.#unapplied.filter(({ path }) => !latest.some((edit) => isSameData(edit.path, path)));
+      this.#unapplied = [...older, ...latest];
     }
   }
 
-  #report(error: DittoError, { edited }: Changes): void {
+  async #write({ read, edited }: Changes): Promise<readonly UnappliedEdit[]> {
+    if (!this.ditto) {
+      throw new DittoError('store/closed', 'The draft has no database yet. Enable the form once it is open');
+    }
+    const { items } = await this.ditto.store.executeSave<{ unsaved: UnappliedEdit[] }>(
+      `UPDATE ${this.#collection} APPLY CHANGES FROM :read TO :edited WHERE _id = :id RETURNING unsaved() AS unsaved`,
+      { read, edited, id: this.#id },
+    );
+    return items.flatMap(({ value }) => value.unsaved);
+  }
+
+  #report(error: DittoError, edited: Fields): void {
     const { onError } = this.#options;
     if (onError) {
       // A handler that throws must not break the queue of saves.
@@ -298,6 +324,7 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
       isMissing: this.#isMissing,
       isDirty: this.#inFlight !== undefined || this.#edits.unsaved() !== undefined,
       isSaving,
+      unapplied: this.#unapplied,
       error: this.#saveError ?? this.#readError,
     });
     this.#guardUnload();
@@ -305,7 +332,7 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
 
   /** A form that has left the screen can lose only what it is still saving. */
   #guardUnload(): void {
-    const { isDirty, isSaving } = this.getState();
-    this.#unloadGuard.setActive(isDirty && (isSaving || this.isRunning));
+    const { isDirty, isSaving, unapplied } = this.getState();
+    this.#unloadGuard.setActive(this.isRunning ? isDirty || unapplied.length > 0 : isDirty && isSaving);
   }
 }

@@ -93,6 +93,18 @@ export interface DraftOptions<T> {
   onError?: (error: DittoError, unsaved: Partial<T>) => void;
 }
 
+/** An edit that a save has left out. The path has the names of the fields, and the `_id` of a list's element. */
+export type UnappliedEdit = { readonly path: readonly string[] } & (
+  | {
+      /** The user has edited something that was removed meanwhile. */ readonly reason: 'removed';
+      readonly edited: Untyped;
+    }
+  | {
+      /** The user has removed something that was changed meanwhile. */ readonly reason: 'changed';
+      readonly stored: Untyped;
+    }
+);
+
 export interface DraftState<T> {
   /** The document with the user's edits. It is undefined while loading, and if a missing document has no edits. */
   readonly data: T | undefined;
@@ -104,7 +116,9 @@ export interface DraftState<T> {
   /** Whether an edit is not yet durable on this device. The browser then asks before it leaves the page. */
   readonly isDirty: boolean;
   readonly isSaving: boolean;
-  /** Why reading or the latest save has failed. The edits stay. */
+  /** The edits that the saves have left out, until `discard`. Offer to repeat them. */
+  readonly unapplied: readonly UnappliedEdit[];
+  /** Why reading or the latest save has failed. The edits stay, in `data` or in `unapplied`. */
   readonly error?: DittoError;
 }
 
@@ -114,9 +128,9 @@ export interface DraftActions<T> {
   set<K extends Exclude<keyof T, '_id'> & string>(field: K, value: T[K]): void;
   /** Lets a synchronous function change a deep copy of the present `data`. */
   edit(change: (copy: T) => void): void;
-  /** Resolves with whether the edits so far are durable. It never rejects, and never writes an edit twice. */
+  /** Resolves with whether the edits so far are applied and durable. It never rejects, and never writes an edit twice. */
   save(): Promise<boolean>;
-  /** Drops the edits that no save has taken, and the error. */
+  /** Drops the edits that no save has taken, the unapplied ones, and the error. */
   discard(): void;
 }
 
