@@ -1,16 +1,16 @@
 import { useDitto } from '@ibid/sdk/react';
-import { useState } from 'react';
-import { signedInUser, signIn, signOut } from './database';
+import { Fragment } from 'react';
+import { signIn, useUser } from './database';
 import { Form } from './Form';
 import icon from './icon.svg';
 import { Jobs } from './Jobs';
 import { RefusedWork } from './RefusedWork';
+import { SignOut } from './SignOut';
 import { SyncBadge, SyncProblems, SyncSwitch } from './SyncStatus';
 
 export function App() {
   const ditto = useDitto();
-  const [user, setUser] = useState(signedInUser);
-  const showUser = () => setUser(signedInUser());
+  const user = useUser();
 
   if (!user) {
     return (
@@ -19,7 +19,7 @@ export function App() {
         <h1>Inspections</h1>
         <p>Jobs, checklists and photos for your team, with or without a network.</p>
         <div className="card">
-          <Form label="Sign in" look="primary" onSubmit={({ name }) => signIn(ditto, String(name)).then(showUser)}>
+          <Form label="Sign in" look="primary" onSubmit={({ name }) => signIn(ditto, String(name))}>
             <label className="field">
               User name
               <input name="name" autoComplete="username" autoCapitalize="none" required />
@@ -34,18 +34,18 @@ export function App() {
     );
   }
   return (
-    <>
+    <Fragment key={user}>
       <header>
         <h1>Jobs of {user}</h1>
         <SyncBadge />
       </header>
       <div className="row toolbar">
         <SyncSwitch />
-        <Form label="Sign out" look="link" onSubmit={() => signOut(ditto).then(showUser)} />
+        <SignOut />
       </div>
       <RefusedWork user={user} />
       <Jobs user={user} />
       <SyncProblems />
-    </>
+    </Fragment>
   );
 }

@@ -1,6 +1,7 @@
 import { useDitto, useQuery } from '@ibid/sdk/react';
 import type { JobId } from './database';
 import { Field, Form } from './Form';
+import { findAssignee } from './staff';
 
 /** The set "lately" reads previous and reassigned, so the former assignee can still deliver offline work. */
 const REASSIGN = `UPDATE jobs SET previous = assignee, reassigned = clock(), assignee = :assignee
@@ -17,13 +18,22 @@ const SHARES = `SELECT s._id.guest,
 export function Dispatch({ job, isFinished }: { job: JobId; isFinished: boolean }) {
   const { store } = useDitto();
   const shares = useQuery<{ guest: string; isListed: boolean }>(SHARES, { job }).data;
+
+  async function reassign(name: string) {
+    return store.execute(REASSIGN, { job, assignee: await findAssignee(store, job.company, name) });
+  }
+
   return (
     <details>
       <summary>Assign, share or finish</summary>
-      <Form label="Re-assign" onSubmit={({ assignee }) => store.execute(REASSIGN, { job, assignee: String(assignee) })}>
+      <Form label="Re-assign" subject={job.id} onSubmit={({ assignee }) => reassign(String(assignee))}>
         <Field name="assignee" label="User or team" list="assignees" />
       </Form>
-      <Form label="Share" onSubmit={({ guest }) => store.execute(SHARE, { job, guest: String(guest) })}>
+      <Form
+        label="Share"
+        subject={job.id}
+        onSubmit={({ guest }) => store.execute(SHARE, { job, guest: String(guest) })}
+      >
         <Field name="guest" label="Customer" />
       </Form>
       {shares.map(({ guest, isListed }) => (

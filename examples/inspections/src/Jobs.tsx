@@ -4,6 +4,9 @@ import { Dispatch } from './Dispatch';
 import type { Job } from './database';
 import { Field, Form } from './Form';
 import { NewNote, Notes } from './Notes';
+import { findAssignee } from './staff';
+import { UnsentText } from './UnsentText';
+import { useUnsent } from './unsent';
 
 /** The screen knows no roles. It asks may_write, and so follows each change of the user's rights. */
 const JOBS = `SELECT _id, title, assignee, finished,
@@ -14,13 +17,20 @@ const OFFICES = "SELECT DISTINCT _id.company FROM staff WHERE may_write('jobs', 
 export function Jobs({ user }: { user: string }) {
   const { store } = useDitto();
   const jobs = useQuery<Job & { mayDispatch: boolean; mayNote: boolean }>(JOBS);
-  const offices = useQuery<{ company: string }>(OFFICES).data;
+  const offices = useQuery<{ company: string }>(OFFICES);
   const staff = useQuery<{ team: string; user: string }>(
     "SELECT _id.team, _id.user FROM staff WHERE role != 'guest'",
   ).data;
   const assignees = [...new Set(staff.flatMap((member) => [member.team, member.user]))].sort();
+  const subjects = [
+    ...offices.data.map(({ company }) => company),
+    ...jobs.data.filter((job) => job.mayNote).map((job) => job._id.id),
+  ];
+  const isLoading = jobs.isLoading || offices.isLoading;
+  const stranded = useUnsent(user).filter(({ subject }) => !isLoading && !subjects.includes(subject));
 
-  function add(company: string, title: string, assignee: string) {
+  async function add(company: string, title: string, name: string) {
+    const assignee = await findAssignee(store, company, name);
     const job: Job = { _id: { company, id: crypto.randomUUID() }, title, assignee };
     return store.transaction(async (transaction) => {
       await transaction.execute('INSERT INTO jobs DOCUMENTS (:job)', { job });
@@ -35,12 +45,20 @@ export function Jobs({ user }: { user: string }) {
           <option key={name} value={name} />
         ))}
       </datalist>
-      {offices.map(({ company }) => (
+      {stranded.map((entry) => (
+        <UnsentText
+          key={`${entry.subject} ${entry.field}`}
+          entry={entry}
+          cause="You typed this for a job that you can no longer edit."
+        />
+      ))}
+      {offices.data.map(({ company }) => (
         <details key={company} className="card">
           <summary>New job of {company}</summary>
           <Form
             look="primary"
             label="Add job"
+            subject={company}
             onSubmit={({ title, assignee }) => add(company, String(title), String(assignee))}
           >
             <Field name="title" label="Title" />

@@ -54,18 +54,31 @@ function Edits({ job, edits }: { job: JobId; edits: InboxEditsElement[] }) {
 export function NewNote({ job, author }: { job: JobId; author: string }) {
   const { store } = useDitto();
 
-  async function add(text: string, file: File) {
-    const photo = file.size > 0 ? await store.newAttachment(file, { name: file.name }) : undefined;
+  async function add(text: string, file: File | undefined) {
+    const photo = file && (await store.newAttachment(await requirePicture(file), { name: file.name }));
     const note = { _id: { job, id: crypto.randomUUID() }, author, text, written: Date.now(), ...(photo && { photo }) };
     await store.execute('INSERT INTO notes DOCUMENTS (:note)', { note }).finally(() => photo?.close());
   }
 
   return (
-    <Form label="Add note" onSubmit={({ text, photo }) => add(String(text), photo as File)}>
+    <Form
+      label="Add note"
+      subject={job.id}
+      onSubmit={({ text, photo }) => add(String(text), photo instanceof File ? photo : undefined)}
+    >
       <Field name="text" label="New note" />
       <input type="file" name="photo" accept="image/*" aria-label="Photo" />
     </Form>
   );
+}
+
+/** A file's type comes from its name, so only decoding tells a picture from anything else. */
+async function requirePicture(file: File): Promise<File> {
+  const picture = await createImageBitmap(file).catch((cause) => {
+    throw new Error(`${file.name} is not a photo that this browser can show.`, { cause });
+  });
+  picture.close();
+  return file;
 }
 
 function Photo({ token }: { token: AttachmentToken }) {

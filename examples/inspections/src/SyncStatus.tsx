@@ -1,5 +1,6 @@
-import { useDitto, useQuery, useSyncStatus } from '@ibid/sdk/react';
-import { useState } from 'react';
+import type { Ditto } from '@ibid/sdk';
+import { useQuery, useSyncStatus } from '@ibid/sdk/react';
+import { useSyncSwitch } from './database';
 
 /** People share a device, and the status's own count includes the work of its earlier users. */
 const WAITING = "SELECT COUNT(*) AS total FROM system:undelivered WHERE reason = 'waiting'";
@@ -10,6 +11,10 @@ const CONNECTIONS = {
   offline: { text: 'Offline', tone: 'pending' },
   loginRejected: { text: 'Login rejected', tone: 'refused' },
 };
+
+export async function countWaiting({ store }: Ditto): Promise<number> {
+  return (await store.execute<{ total: number }>(WAITING)).items[0].value.total;
+}
 
 export function SyncBadge() {
   const { connection, refused } = useSyncStatus();
@@ -25,39 +30,27 @@ export function SyncBadge() {
 }
 
 export function SyncSwitch() {
-  const { sync } = useDitto();
-  const [isOn, setOn] = useState(sync.isActive);
-
-  function toggle() {
-    if (isOn) {
-      sync.stop();
-    } else {
-      sync.start();
-    }
-    setOn(sync.isActive);
-  }
-
+  const [isOn, setOn] = useSyncSwitch();
   return (
     <label className="actions">
-      <input type="checkbox" role="switch" checked={isOn} aria-checked={isOn} onChange={toggle} />
+      <input type="checkbox" role="switch" checked={isOn} aria-checked={isOn} onChange={() => setOn(!isOn)} />
       Sync
     </label>
   );
 }
 
-/** The database's own explanations, for whoever supports the user. */
+/** The database's own explanations. Their remedies are for developers, and undelivered work may be that of other users. */
 export function SyncProblems() {
-  const { findings, error } = useSyncStatus();
+  const { findings: all, error } = useSyncStatus();
+  const findings = all.filter(({ cause }) => cause !== 'undelivered_work');
   return (
     <footer>
       {error && <p role="alert">{error.message}</p>}
       {findings.length > 0 && (
         <details>
           <summary>Sync details</summary>
-          {findings.map(({ _id, message, remedy }) => (
-            <p key={_id}>
-              {message} {remedy}
-            </p>
+          {findings.map(({ _id, message }) => (
+            <p key={_id}>{message}</p>
           ))}
         </details>
       )}

@@ -1,5 +1,6 @@
 import { Ditto, DittoConfig } from '@ibid/sdk';
 import schema from '../schema.dql?raw';
+import { observeLocalState, setLocalState, useLocalState } from './localState';
 import type { Inbox, Jobs } from './schema.generated';
 
 const SERVER = import.meta.env.VITE_SERVER ?? 'http://127.0.0.1:4080';
@@ -22,24 +23,35 @@ export async function openDatabase(): Promise<Ditto> {
   for (const collection of ['staff', 'jobs', 'checklists', 'shares', 'notes', 'inbox']) {
     ditto.sync.registerSubscription(`SELECT * FROM ${collection}`);
   }
-  if (signedInUser()) {
-    ditto.sync.start();
-  }
+  // The database syncs while any tab has started sync, so each tab follows the user and the switch.
+  const follow = () =>
+    signedInUser() && localStorage.getItem('sync') !== 'off' ? ditto.sync.start() : ditto.sync.stop();
+  observeLocalState(follow);
+  follow();
   return ditto;
 }
 
-export function signedInUser(): string | null {
+/** The user of all tabs. Unlike the user of `auth.status`, this one stays when the login expires offline. */
+export function useUser(): string | null {
+  return useLocalState('user');
+}
+
+export function useSyncSwitch(): [isOn: boolean, setOn: (isOn: boolean) => void] {
+  return [useLocalState('sync') !== 'off', (isOn) => setLocalState('sync', isOn ? null : 'off')];
+}
+
+function signedInUser(): string | null {
   return localStorage.getItem('user');
 }
 
 export async function signIn(ditto: Ditto, user: string): Promise<void> {
   await logIn(ditto, user);
-  localStorage.setItem('user', user);
-  ditto.sync.start();
+  setLocalState('sync', null);
+  setLocalState('user', user);
 }
 
 export async function signOut(ditto: Ditto): Promise<void> {
-  localStorage.removeItem('user');
+  setLocalState('user', null);
   await ditto.auth.logout();
 }
 

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -39,6 +40,12 @@ async function press({ page }, selector) {
   await page.locator(selector).click();
 }
 
+async function append({ page }, label, text) {
+  const input = await page.waitForSelector(`input[aria-label="${label}"]`);
+  await input.press('End');
+  await input.type(text);
+}
+
 const tick = (tab, position) => press(tab, `li:nth-child(${position}) [type=checkbox]`);
 const moveUp = (tab, text) => press(tab, `[aria-label="Move ${text} up"]`);
 
@@ -69,7 +76,8 @@ test('examples/inspections follows its README in two browsers', { skip: browsers
   runTool(root, ['vite', 'build', '--base', './'], { VITE_SERVER: server.url });
   const url = `${await serve(t, { root })}/dist/`;
   const office = await (await launch(t, browsers.at(-1))).tab(url);
-  const tablet = await (await launch(t, browsers[0])).tab(url);
+  const tabletBrowser = await launch(t, browsers[0]);
+  const tablet = await tabletBrowser.tab(url);
   await fill(office, 'Sign in', 'ann');
   await fill(tablet, 'Sign in', 'bob');
 
@@ -79,7 +87,7 @@ test('examples/inspections follows its README in two browsers', { skip: browsers
   }
 
   await t.test("a team's job reaches its member", async () => {
-    await fill(office, 'Add job', 'Boiler', 'acme/north');
+    await fill(office, 'Add job', 'Boiler', 'Acme/North ');
     await awaitTexts(tablet, 'h2, article button', 'Boiler', 'Add item', 'Add note');
   });
 
@@ -119,6 +127,77 @@ test('examples/inspections follows its README in two browsers', { skip: browsers
     for (const tab of [office, tablet]) {
       await awaitItems(tab, '✓ pipe', '✓ gas valve', 'pump', 'flue', 'meter', 'seal');
     }
+  });
+
+  await t.test('a save keeps an unseen rewording, and offers that of a removed item', async () => {
+    await fill(office, 'Add item', 'cap');
+    await awaitTexts(tablet, '.row h3', 'Checklist · 2 of 7 done');
+    await press(office, 'button::-p-text(Edit items)');
+    await append(office, 'Item 4', 's');
+    await append(office, 'Item 7', 's');
+    await press(tablet, '[aria-label="Remove cap"]');
+    await press(tablet, 'button::-p-text(Edit items)');
+    await append(tablet, 'Item 4', ' gas');
+    await fill(tablet, 'Save items');
+    await until(async () => JSON.stringify(await server.execute('SELECT * FROM checklists')).includes('flue gas'));
+    await fill(office, 'Save items');
+    await awaitTexts(office, '.unsent bdi', 'caps');
+    await fill(office, 'Discard the text');
+
+    await office.page.waitForSelector('.conflict');
+    await press(office, '.conflict button:last-child');
+    await awaitTexts(office, '.conflict, .unsent');
+    await press(office, 'button::-p-text(Edit items)');
+    const flue = await office.page.waitForSelector('input[aria-label="Item 4"]');
+    await flue.evaluate((input) => input.select());
+    await flue.type('flue');
+    await fill(office, 'Save items');
+    await awaitItems(tablet, '✓ pipe', '✓ gas valve', 'pump', 'flue', 'meter', 'seal');
+  });
+
+  await t.test('a double click removes one item, which can be undone', async () => {
+    await (await office.page.waitForSelector('[aria-label="Remove pipe"]')).click({ count: 2, delay: 150 });
+    await awaitItems(tablet, '✓ gas valve', 'pump', 'flue', 'meter', 'seal');
+    await press(office, '.removed button');
+    await awaitItems(tablet, '✓ pipe', '✓ gas valve', 'pump', 'flue', 'meter', 'seal');
+  });
+
+  await t.test('a text file is no photo', async () => {
+    const path = join(temporaryFolder(), 'text.png');
+    writeFileSync(path, 'text');
+    await (await tablet.page.waitForSelector('[type=file]')).uploadFile(path);
+    await fill(tablet, 'Add note', 'Half a thought');
+    await awaitTexts(tablet, '[role=alert]', 'text.png is not a photo that this browser can show.');
+  });
+
+  await t.test('typed text outlasts a reload and the loss of its job', async () => {
+    await tablet.reload();
+    const note = await tablet.page.waitForSelector('[aria-label="New note"]');
+    await until(() => note.evaluate(({ value }) => value === 'Half a thought'));
+    await reassign('sam');
+    await awaitTexts(tablet, 'h2, .unsent bdi', 'Half a thought');
+    await fill(tablet, 'Discard the text');
+    await reassign('acme/north');
+    await awaitTexts(tablet, 'h2, .unsent', 'Boiler');
+  });
+
+  await t.test('every tab follows the switch and the user, and signing out warns of undelivered work', async () => {
+    await addNoteOffline(tablet, 'The valve leaks');
+    const second = await tabletBrowser.tab(url);
+    await awaitTexts(second, 'h1, [role=status]', 'Jobs of bob', 'Offline · 2 not synced');
+    assert.equal(await second.page.$eval('[role=switch]', ({ checked }) => checked), false);
+    await fill(second, 'Sign out');
+    await fill(second, 'Sign out anyway');
+    await awaitTexts(tablet, 'h1', 'Inspections');
+    await fill(second, 'Sign in', 'kim');
+    await awaitTexts(tablet, 'h1, h2, [role=status]', 'Jobs of kim', 'Online');
+    assert.doesNotMatch(await tablet.page.$eval('main', ({ textContent }) => textContent), /bob|DELETE/);
+    await second.close();
+    await tablet.page.bringToFront();
+    await changeUser(tablet, 'bob');
+    await awaitTexts(office, '.note', 'bob: The valve leaks');
+    await server.execute('DELETE FROM notes WHERE true');
+    await awaitTexts(tablet, '.note');
   });
 
   await t.test('the offline work of the former assignee arrives', async () => {
