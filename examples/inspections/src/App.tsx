@@ -1,6 +1,6 @@
-import { useDitto } from '@ibid/sdk/react';
+import { useDitto, useUser } from '@ibid/sdk/react';
 import { Fragment } from 'react';
-import { signIn, useUser } from './database';
+import { signIn } from './database';
 import { Form } from './Form';
 import icon from './icon.svg';
 import { Jobs } from './Jobs';
@@ -10,7 +10,7 @@ import { SyncBadge, SyncProblems, SyncSwitch } from './SyncStatus';
 
 export function App() {
   const ditto = useDitto();
-  const user = useUser();
+  const { userID: user } = useUser();
 
   if (!user) {
     return (

@@ -1,8 +1,8 @@
-import { useDitto, useQuery } from '@ibid/sdk/react';
+import { useDitto, useQuery, useUser } from '@ibid/sdk/react';
 import { useState } from 'react';
 import { ChecklistEditor, isRewording } from './ChecklistEditor';
 import { ChecklistItems, type Conflict } from './ChecklistItems';
-import { type JobId, useUser } from './database';
+import type { JobId } from './database';
 import { Field, Form } from './Form';
 import type { Checklists } from './schema.generated';
 import { UnsentText } from './UnsentText';
@@ -14,7 +14,7 @@ const APPEND = 'UPDATE checklists SET items = array_append(items, :item) WHERE _
 
 export function Checklist({ job }: { job: JobId }) {
   const { store } = useDitto();
-  const user = useUser();
+  const { userID: user } = useUser();
   const checklist = useQuery<Checklists & { conflicts?: Conflict[]; mayEdit: boolean }>(CHECKLIST, { job }).data.at(0);
   const rewordings = useUnsent(user).filter((entry) => entry.subject === job.id && isRewording(entry));
   const [isEditing, setEditing] = useState(false);

@@ -1,6 +1,5 @@
-import { useDraft } from '@ibid/sdk/react';
+import { useDraft, useUser } from '@ibid/sdk/react';
 import { useEffect, useState } from 'react';
-import { useUser } from './database';
 import { Field, Form } from './Form';
 import type { Checklists } from './schema.generated';
 import { forgetUnsent, keepUnsent, readUnsent, type Unsent } from './unsent';
@@ -10,7 +9,7 @@ export const isRewording = ({ field }: Unsent) => field.startsWith(fieldOf(''));
 
 /** Rewords all items at once. The draft saves only what the user has changed, so others' ticks and new items stay. */
 export function ChecklistEditor({ checklist, onClose }: { checklist: Checklists; onClose(): void }) {
-  const user = useUser();
+  const { userID: user } = useUser();
   const draft = useDraft<Checklists>('checklists', checklist._id, { initial: checklist, autoSave: false });
   const subject = checklist._id.id;
   const [reworded, setReworded] = useState<string[]>([]);

@@ -1,5 +1,5 @@
+import { useUser } from '@ibid/sdk/react';
 import { type ComponentProps, type ReactNode, useEffect, useRef, useState } from 'react';
-import { useUser } from './database';
 import { keepUnsent, readUnsent } from './unsent';
 
 interface Props {
@@ -17,7 +17,7 @@ const inputsOf = (form: HTMLFormElement | null) => [...(form?.querySelectorAll<H
 
 /** A form that keeps its input and shows the error if its action fails, as a forbidden write does. */
 export function Form({ label, look = 'outlined', subject, onSubmit, children }: Props) {
-  const user = useUser();
+  const { userID: user } = useUser();
   const form = useRef<HTMLFormElement>(null);
   const [error, setError] = useState<Error>();
   const [isBusy, setBusy] = useState(false);

@@ -1,6 +1,5 @@
 import { useDitto } from '@ibid/sdk/react';
 import { useState } from 'react';
-import { signOut } from './database';
 import { Form } from './Form';
 import { countWaiting } from './SyncStatus';
 
@@ -10,7 +9,7 @@ export function SignOut() {
   const [isAsking, setAsking] = useState(false);
 
   if (!isAsking) {
-    const ask = async () => ((await countWaiting(ditto)) > 0 ? setAsking(true) : signOut(ditto));
+    const ask = async () => ((await countWaiting(ditto)) > 0 ? setAsking(true) : ditto.auth.logout());
     return <Form label="Sign out" look="link" onSubmit={ask} />;
   }
   return (
@@ -18,7 +17,7 @@ export function SignOut() {
       <p>Some of your work is not synced. It stays on this device until you sign in here again.</p>
       <div className="actions">
         <Form label="Stay signed in" look="primary" onSubmit={async () => setAsking(false)} />
-        <Form label="Sign out anyway" onSubmit={() => signOut(ditto)} />
+        <Form label="Sign out anyway" onSubmit={() => ditto.auth.logout()} />
       </div>
     </div>
   );

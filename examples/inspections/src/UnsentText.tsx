@@ -1,5 +1,5 @@
+import { useUser } from '@ibid/sdk/react';
 import type { ReactNode } from 'react';
-import { useUser } from './database';
 import { Form } from './Form';
 import { forgetUnsent, type Unsent } from './unsent';
 
@@ -12,7 +12,7 @@ interface Props {
 }
 
 export function UnsentText({ entry, cause, children }: Props) {
-  const user = useUser();
+  const { userID: user } = useUser();
   return (
     <aside className="unsent">
       <p className="muted">{cause}</p>

@@ -15,9 +15,8 @@ export async function openDatabase(): Promise<Ditto> {
   const ditto = await Ditto.open(new DittoConfig('notes', { mode: 'server', url: SERVER }));
   await ditto.store.execute('ALTER SYSTEM SET schema = :schema', { schema });
   await ditto.auth.setExpirationHandler(async () => {
-    const user = signedInUser();
-    if (user) {
-      await logIn(ditto, user);
+    if (ditto.auth.userID) {
+      await logIn(ditto, ditto.auth.userID);
     }
   });
   for (const collection of ['staff', 'jobs', 'checklists', 'shares', 'notes', 'inbox']) {
@@ -25,34 +24,19 @@ export async function openDatabase(): Promise<Ditto> {
   }
   // The database syncs while any tab has started sync, so each tab follows the user and the switch.
   const follow = () =>
-    signedInUser() && localStorage.getItem('sync') !== 'off' ? ditto.sync.start() : ditto.sync.stop();
+    ditto.auth.userID && localStorage.getItem('sync') !== 'off' ? ditto.sync.start() : ditto.sync.stop();
   observeLocalState(follow);
-  follow();
+  ditto.auth.observeUser(follow);
   return ditto;
-}
-
-/** The user of all tabs. Unlike the user of `auth.status`, this one stays when the login expires offline. */
-export function useUser(): string | null {
-  return useLocalState('user');
 }
 
 export function useSyncSwitch(): [isOn: boolean, setOn: (isOn: boolean) => void] {
   return [useLocalState('sync') !== 'off', (isOn) => setLocalState('sync', isOn ? null : 'off')];
 }
 
-function signedInUser(): string | null {
-  return localStorage.getItem('user');
-}
-
 export async function signIn(ditto: Ditto, user: string): Promise<void> {
   await logIn(ditto, user);
   setLocalState('sync', null);
-  setLocalState('user', user);
-}
-
-export async function signOut(ditto: Ditto): Promise<void> {
-  setLocalState('user', null);
-  await ditto.auth.logout();
 }
 
 /** The example's webhook takes a name as the token. A real app passes the token of its identity provider. */

@@ -1,10 +1,25 @@
 <script lang="ts">
 import type { Ditto } from '@ibid/sdk';
 import { setDitto, useQuery, useSyncStatus } from '@ibid/sdk/svelte';
+import { guardUnload, isFirstClick } from './guards';
 import StorageNotice from './StorageNotice.svelte';
 import { describeRefusal, discardWork, emptyHint, statusBadge, UNDELIVERED } from './sync';
 import TaskRow from './TaskRow.svelte';
-import { addTask, PAGE_SIZE, removeTask, renameTask, setDone, TASKS, type Task, withEdited } from './tasks';
+import {
+  addTask,
+  dismissLostTitle,
+  keepRenamed,
+  LOST_TITLES,
+  PAGE_SIZE,
+  reinsertTask,
+  renameTask,
+  setDone,
+  setRemoved,
+  TASKS,
+  type Task,
+  UNDO_MS,
+  withPinned,
+} from './tasks';
 
 const { ditto }: { ditto: Ditto } = $props();
 // svelte-ignore state_referenced_locally (the database never changes)
@@ -14,16 +29,20 @@ let title = $state('');
 let search = $state('');
 let limit = $state(PAGE_SIZE);
 let edited = $state.raw<Task[]>([]);
+let removed = $state.raw<Task[]>([]);
 let writeError = $state<Error>();
 let list: HTMLElement;
 
 const sync = useSyncStatus();
 // One extra row tells whether there are more.
 const tasks = useQuery<Task>(TASKS, () => ({ search: search.trim(), limit: limit + 1 }), { keepPreviousData: true });
+const lostTitles = useQuery<Task>(LOST_TITLES);
 const undelivered = useQuery<{ document_id: string }>(UNDELIVERED);
 const undeliveredIds = $derived(new Set(undelivered.data.map((row) => row.document_id)));
 const badge = $derived(statusBadge(sync));
-const error = $derived(writeError ?? tasks.error ?? undelivered.error ?? sync.error);
+const error = $derived(writeError ?? tasks.error ?? lostTitles.error ?? undelivered.error ?? sync.error);
+
+$effect(() => (title.trim() ? guardUnload() : undefined));
 
 async function attempt(write: Promise<unknown>): Promise<boolean> {
   try {
@@ -41,7 +60,7 @@ async function add(event: SubmitEvent) {
   const typed = title.trim();
   title = '';
   search = '';
-  if (typed && !(await attempt(addTask(ditto, typed)))) {
+  if (typed && !(await attempt(addTask(ditto, typed).finally(guardUnload())))) {
     title ||= typed;
   }
 }
@@ -50,9 +69,23 @@ function setEditing(task: Task, isEditing: boolean) {
   edited = edited.filter(({ _id }) => _id !== task._id).concat(isEditing ? task : []);
 }
 
-function remove(id: string) {
+function forgetRemoval(task: Task) {
+  removed = removed.filter((other) => other !== task);
+}
+
+async function remove(task: Task) {
   list.focus({ preventScroll: true });
-  attempt(removeTask(ditto, id));
+  setEditing(task, false);
+  removed = [...removed, task];
+  const isRemoved = await attempt(setRemoved(ditto, task._id, true));
+  setTimeout(forgetRemoval, isRemoved ? UNDO_MS : 0, task);
+}
+
+async function undoRemoval(id: string) {
+  list.focus({ preventScroll: true });
+  if (await attempt(setRemoved(ditto, id, false))) {
+    removed = removed.filter(({ _id }) => _id !== id);
+  }
 }
 </script>
 
@@ -74,19 +107,33 @@ function remove(id: string) {
   <aside class="refused">
     <h2>Not delivered</h2>
     <p>{describeRefusal(work)}</p>
-    <button type="button" onclick={() => attempt(discardWork(ditto, work))}>Discard</button>
+    <button type="button" onclick={(event) => isFirstClick(event) && attempt(discardWork(ditto, work))}>Discard</button>
+  </aside>
+{/each}
+{#each lostTitles.data as task (task._id)}
+  <aside>
+    <p>A task was deleted while somebody renamed it to “<bdi>{task.title}</bdi>”.</p>
+    <div class="actions">
+      <button type="button" onclick={() => attempt(reinsertTask(ditto, task))}>Restore it</button>
+      <button type="button" onclick={(event) => isFirstClick(event) && attempt(dismissLostTitle(ditto, task._id))}>
+        Dismiss
+      </button>
+    </div>
   </aside>
 {/each}
 <ul bind:this={list} tabindex="-1" aria-label="Tasks">
-  {#each withEdited(tasks.data.slice(0, limit), edited) as task (task._id)}
+  {#each withPinned(tasks.data.slice(0, limit), [...edited, ...removed]) as task (task._id)}
     <TaskRow
       {task}
       isUndelivered={undeliveredIds.has(task._id)}
       isEditing={edited.some(({ _id }) => _id === task._id)}
+      isRemoved={removed.some(({ _id }) => _id === task._id)}
       onEditing={(isEditing) => setEditing(task, isEditing)}
       onDone={(done) => attempt(setDone(ditto, task._id, done))}
       onRename={(title) => attempt(renameTask(ditto, task._id, title))}
-      onRemove={() => remove(task._id)}
+      onSaved={(title) => attempt(keepRenamed(ditto, task._id, title))}
+      onRemove={() => remove(task)}
+      onKeep={() => undoRemoval(task._id)}
     />
   {/each}
 </ul>

@@ -1,25 +1,36 @@
-<!-- Enter and leaving the field save the title, and Escape discards it. On `leave`, the parent moves the focus. -->
+<!-- Enter and leaving the field save the title, and Escape discards it. The field stays open while it has unsaved text. -->
 <script setup lang="ts">
-import { useDraft } from '@ibid/sdk/vue';
-import { onMounted, useTemplateRef, watch } from 'vue';
+import { useDitto, useDraft } from '@ibid/sdk/vue';
+import { onMounted, ref, useTemplateRef, watchEffect } from 'vue';
 import type { Tasks } from './schema.generated';
-import { restoreIfRenamed, type Task } from './tasks';
+import { reinsertTask, type Task } from './tasks';
 
 const { task } = defineProps<{ task: Task }>();
-const emit = defineEmits<{ leave: []; close: [] }>();
+/** On `leave`, the parent moves the focus. */
+const emit = defineEmits<{ saved: [title: string]; leave: []; close: [] }>();
+const ditto = useDitto();
 const options = { initial: task, autoSave: false };
-const { data, stored, error, edit, save, discard } = useDraft<Tasks>('tasks', () => task._id, options);
+const { data, stored, isMissing, isDirty, error, save, discard } = useDraft<Tasks>('tasks', () => task._id, options);
+const hasLeft = ref(false);
+const insertError = ref<Error>();
 const input = useTemplateRef('input');
 onMounted(() => input.value?.focus());
-watch(data, (shown) => shown || emit('close'));
+watchEffect(() => (!data.value || (hasLeft.value && !isDirty.value)) && emit('close'));
 
 async function finish() {
-  if (stored.value?.deleted) {
-    edit((edited) => restoreIfRenamed(edited, stored.value));
+  hasLeft.value = true;
+  const title = data.value?.title ?? '';
+  if (!title.trim()) {
+    discard();
+  } else if (isDirty.value && (await save())) {
+    emit('saved', title);
   }
-  if (!data.value?.title.trim() || (await save())) {
-    emit('close');
-  }
+}
+
+function restore() {
+  reinsertTask(ditto, { ...task, title: data.value?.title ?? task.title }).then(discard, (failure) => {
+    insertError.value = failure;
+  });
 }
 
 function leave(event: KeyboardEvent) {
@@ -42,8 +53,13 @@ function leave(event: KeyboardEvent) {
     dir="auto"
     aria-label="Title"
     @keydown.enter.esc="leave"
+    @focus="hasLeft = false"
     @blur="finish"
   >
-  <p v-if="stored?.deleted" role="alert">Somebody has removed this task. A new title brings it back.</p>
-  <p v-if="error" role="alert">{{ error.message }}</p>
+  <p v-if="isMissing" role="alert">
+    {{ insertError?.message ?? 'Somebody has deleted this task.' }}
+    <button type="button" class="link" @click="restore">Restore it</button>
+  </p>
+  <p v-else-if="error" role="alert">{{ error.message }}</p>
+  <p v-else-if="stored?.deleted" role="alert">Somebody has removed this task. A new title brings it back.</p>
 </template>

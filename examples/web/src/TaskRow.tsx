@@ -1,19 +1,35 @@
 import { useRef } from 'react';
 import { TitleEditor } from './TitleEditor';
-import { otherTitles, type Task } from './tasks';
+import { isAlsoRemoved, otherTitles, type Task } from './tasks';
 
 interface Props {
   task: Task;
   isUndelivered: boolean;
   isEditing: boolean;
+  isRemoved: boolean;
   onEditing(isEditing: boolean): void;
   onDone(done: boolean): void;
   onRename(title: string): void;
+  onSaved(title: string): void;
   onRemove(): void;
+  onKeep(): void;
 }
 
-export function TaskRow({ task, isUndelivered, isEditing, onEditing, onDone, onRename, onRemove }: Props) {
+export function TaskRow(props: Props) {
+  const { task, isUndelivered, isEditing, isRemoved, onEditing, onDone, onRename, onSaved, onRemove, onKeep } = props;
   const button = useRef<HTMLButtonElement>(null);
+  if (isRemoved) {
+    return (
+      <li className="removed">
+        <button type="button" className="link" onClick={onKeep}>
+          Undo
+        </button>
+        <span>
+          Removed “<bdi>{task.title}</bdi>”
+        </span>
+      </li>
+    );
+  }
   return (
     <li>
       <label>
@@ -29,7 +45,12 @@ export function TaskRow({ task, isUndelivered, isEditing, onEditing, onDone, onR
           <bdi>{task.title}</bdi>
         </button>
         {isEditing && (
-          <TitleEditor task={task} onLeave={() => button.current?.focus()} onClose={() => onEditing(false)} />
+          <TitleEditor
+            task={task}
+            onSaved={onSaved}
+            onLeave={() => button.current?.focus()}
+            onClose={() => onEditing(false)}
+          />
         )}
         {isUndelivered && <span className="badge pending">Not synced</span>}
         {otherTitles(task).map((other) => (
@@ -45,6 +66,14 @@ export function TaskRow({ task, isUndelivered, isEditing, onEditing, onDone, onR
             </button>
           </p>
         ))}
+        {isAlsoRemoved(task) && (
+          <p className="conflict">
+            <span>Somebody has removed this task meanwhile.</span>
+            <button type="button" onClick={onKeep}>
+              Keep it
+            </button>
+          </p>
+        )}
       </div>
       <button type="button" className="remove" aria-label={`Remove ${task.title}`} onClick={onRemove}>
         ×

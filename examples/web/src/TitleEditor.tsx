@@ -1,29 +1,35 @@
-import { useDraft } from '@ibid/sdk/react';
-import { type KeyboardEvent, useEffect } from 'react';
+import { useDitto, useDraft } from '@ibid/sdk/react';
+import { type KeyboardEvent, useEffect, useState } from 'react';
 import type { Tasks } from './schema.generated';
-import { restoreIfRenamed, type Task } from './tasks';
+import { reinsertTask, type Task } from './tasks';
 
 interface Props {
   task: Task;
+  onSaved(title: string): void;
   /** Moves the focus out of the field. */
   onLeave(): void;
   onClose(): void;
 }
 
-/** Enter and leaving the field save the title, and Escape discards it. */
-export function TitleEditor({ task, onLeave, onClose }: Props) {
+/** Enter and leaving the field save the title, and Escape discards it. The field stays open while it has unsaved text. */
+export function TitleEditor({ task, onSaved, onLeave, onClose }: Props) {
+  const ditto = useDitto();
   const draft = useDraft<Tasks>('tasks', task._id, { initial: task, autoSave: false });
+  const [hasLeft, setLeft] = useState(false);
+  const [insertError, setInsertError] = useState<Error>();
+  const title = draft.data?.title ?? '';
+  const isFinished = !draft.data || (hasLeft && !draft.isDirty);
 
   useEffect(() => {
-    if (!draft.data) onClose();
-  }, [draft.data, onClose]);
+    if (isFinished) onClose();
+  }, [isFinished, onClose]);
 
   async function finish() {
-    if (draft.stored?.deleted) {
-      draft.edit((edited) => restoreIfRenamed(edited, draft.stored));
-    }
-    if (!draft.data?.title.trim() || (await draft.save())) {
-      onClose();
+    setLeft(true);
+    if (!title.trim()) {
+      draft.discard();
+    } else if (draft.isDirty && (await draft.save())) {
+      onSaved(title);
     }
   }
 
@@ -45,13 +51,28 @@ export function TitleEditor({ task, onLeave, onClose }: Props) {
         autoFocus
         dir="auto"
         aria-label="Title"
-        value={draft.data?.title ?? ''}
+        value={title}
         onChange={(event) => draft.set('title', event.target.value)}
         onKeyDown={onKeyDown}
+        onFocus={() => setLeft(false)}
         onBlur={finish}
       />
-      {draft.stored?.deleted && <p role="alert">Somebody has removed this task. A new title brings it back.</p>}
-      {draft.error && <p role="alert">{draft.error.message}</p>}
+      {draft.isMissing ? (
+        <p role="alert">
+          {insertError?.message ?? 'Somebody has deleted this task.'}{' '}
+          <button
+            type="button"
+            className="link"
+            onClick={() => reinsertTask(ditto, { ...task, title }).then(draft.discard, setInsertError)}
+          >
+            Restore it
+          </button>
+        </p>
+      ) : (
+        (draft.error || draft.stored?.deleted) && (
+          <p role="alert">{draft.error?.message ?? 'Somebody has removed this task. A new title brings it back.'}</p>
+        )
+      )}
     </>
   );
 }

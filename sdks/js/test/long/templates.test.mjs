@@ -103,7 +103,7 @@ async function checkApp(t, root) {
   const tab = await browser.tab('about:blank');
 
   await t.test('a first visit is connecting and loading, and never offline or empty', async () => {
-    await server.execute("INSERT INTO tasks DOCUMENTS ({'_id': 'tea', 'title': 'Tea', 'deleted': false})");
+    await server.execute("INSERT INTO tasks DOCUMENTS ({'_id': 'tea', 'title': 'Tea'})");
     await tab.page.evaluateOnNewDocument(() => {
       globalThis.seen = new Set();
       new MutationObserver(() => {
@@ -168,6 +168,9 @@ async function checkApp(t, root) {
     await awaitTexts(tab, '.title:focus, [aria-label=Title]', title);
     await until(async () => (await storedTea()).title !== 'Chai');
     assert.deepEqual(await storedTea(), { title, done: false });
+    await awaitTexts(tab, '.conflict bdi', 'Chai');
+    await tab.page.click('.conflict button:last-child');
+    await awaitTexts(tab, '.conflict');
     await rename(tab, 'Black tea');
   });
 
@@ -238,6 +241,50 @@ async function checkApp(t, root) {
     assert.equal(await tab.page.$eval('[aria-label=Title]', (input) => input.value), 'Rye');
     await (await tab.page.$('[aria-label=Title]')).press('Escape');
     await awaitTexts(tab, 'li:first-child .title', 'Café crème');
+
+    await rename(tab, 'Latte', 'End');
+    await server.execute("DELETE FROM tasks WHERE title = 'Café crème'");
+    await (await tab.page.waitForSelector('li [role=alert] button')).click();
+    await until(() => isListed('Latte'));
+    await awaitTexts(tab, 'li:first-child .title, [aria-label=Title]', 'Latte');
+  });
+
+  const removals = {
+    'a flag': ['UPDATE tasks SET deleted = true', '.conflict button', 'Mocha', 'Latte'],
+    'a DELETE': ['DELETE FROM tasks', 'aside button', 'Ristretto', 'Mocha'],
+  };
+  for (const [name, [removal, button, title, former]] of Object.entries(removals)) {
+    await t.test(`an offline rename outlasts ${name}`, async () => {
+      await awaitTexts(tab, '[role=status]', 'Online');
+      sync.down();
+      await rename(tab, title);
+      await awaitTexts(tab, '[role=status], [aria-label=Title]', 'Offline · 1 not synced');
+      await server.execute(`${removal} WHERE title = :former`, { former });
+      sync.up();
+      await (await tab.page.waitForSelector(button)).click();
+      await awaitTexts(tab, 'li:first-child .title, .conflict, aside', title);
+    });
+  }
+
+  await t.test('a double click removes one task, which can be undone', async () => {
+    await awaitTexts(tab, 'li:nth-child(-n+2) .title', 'Ristretto', 'Crème brûlée');
+    await tab.page.click('.remove', { count: 2, delay: 150 });
+    await awaitTexts(tab, 'li:nth-child(-n+2) .title', 'Crème brûlée');
+    await tab.page.click('.removed button');
+    await awaitTexts(tab, 'li:nth-child(-n+2) .title', 'Ristretto', 'Crème brûlée');
+  });
+
+  await t.test('the browser asks before it drops typed text', async () => {
+    const asksFirst = () => tab.page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })));
+    for (const [open, close] of [
+      [() => tab.page.type('form input', 'x'), 'Backspace'],
+      [() => rename(tab, 'Typed', 'End'), 'Escape'],
+    ]) {
+      await open();
+      await until(asksFirst);
+      await tab.page.keyboard.press(close);
+      await until(async () => !(await asksFirst()));
+    }
   });
 
   await t.test('refused work is shown until the user discards it', async (t) => {

@@ -1,0 +1,1 @@
+../../shared/web/guards.ts
