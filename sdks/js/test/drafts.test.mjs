@@ -191,6 +191,8 @@ test('a draft', async (t) => {
       await execute(`${removal} FROM orders`);
       await until(() => draft.isMissing);
       assert.deepEqual([await draft.save(), draft.data.note, await read()], [false, 'typed', undefined]);
+      assert.equal(draft.error.code, 'store/document-not-found');
+      assert.doesNotMatch(draft.error.message, /APPLY/);
       draft.discard();
       assert.throws(() => draft.set('note', 'more'), /no document/);
     });

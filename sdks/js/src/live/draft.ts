@@ -257,7 +257,7 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
           this.restart();
         }
       } catch (thrown) {
-        error = thrown as DittoError;
+        error = this.#forUser(thrown as DittoError);
         this.#report(error, changes.edited);
       }
       if (unapplied.length > 0) {
@@ -277,6 +277,16 @@ export class DraftSource extends LiveSource<DraftState<Fields>> {
       this.#refresh();
     }
     return !error;
+  }
+
+  /** Forms show the message, and the engine's quotes a statement that the app has not written. */
+  #forUser(error: DittoError): DittoError {
+    return error.code === 'store/document-not-found'
+      ? new DittoError(
+          error.code,
+          `The edits were not saved, because the document of ${this.#collection} was deleted or evicted`,
+        )
+      : error;
   }
 
   /** Each keystroke in a removed element reports that element again. */
