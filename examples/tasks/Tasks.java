@@ -170,9 +170,11 @@ public final class Tasks {
         String title = ask("Title", read.title());
         boolean done = ask("Done", read.done() ? "yes" : "no").matches("(?i)y(es)?");
         Task edited = new Task(read._id(), title, done);
+        // A new title brings back a task that somebody has removed meanwhile.
+        String keep = title.equals(read.title()) ? "" : " SET deleted = false";
         try {
             ditto.store.execute(
-                    "UPDATE tasks APPLY CHANGES FROM :read TO :edited WHERE _id = :id",
+                    "UPDATE tasks APPLY CHANGES FROM :read TO :edited" + keep + " WHERE _id = :id",
                     Map.of("read", read, "edited", edited, "id", read._id()));
         } catch (DittoException failure) {
             reader.printAbove("\"" + title + "\" was not saved: " + failure.getMessage());

@@ -3,12 +3,17 @@ import { useTemplateRef } from 'vue';
 import TitleEditor from './TitleEditor.vue';
 import { isAlsoRemoved, otherTitles, type Task } from './tasks';
 
-defineProps<{ task: Task; isUndelivered: boolean; isEditing: boolean; isRemoved: boolean }>();
+defineProps<{
+  task: Task;
+  isUndelivered: boolean;
+  isEditing: boolean;
+  isRemoved: boolean;
+  onSaved(title: string): void;
+}>();
 const emit = defineEmits<{
   editing: [isEditing: boolean];
   done: [done: boolean];
   rename: [title: string];
-  saved: [title: string];
   remove: [];
   keep: [];
 }>();
@@ -38,7 +43,7 @@ const button = useTemplateRef('button');
       <TitleEditor
         v-if="isEditing"
         :task="task"
-        @saved="emit('saved', $event)"
+        @saved="onSaved"
         @leave="button?.focus()"
         @close="emit('editing', false)"
       />

@@ -5,9 +5,10 @@ import { onMounted, ref, useTemplateRef, watchEffect } from 'vue';
 import type { Tasks } from './schema.generated';
 import { reinsertTask, type Task } from './tasks';
 
-const { task } = defineProps<{ task: Task }>();
+/** `onSaved` is a prop, because Vue drops the events of a component that has closed. */
+const { task, onSaved } = defineProps<{ task: Task; onSaved(title: string): void }>();
 /** On `leave`, the parent moves the focus. */
-const emit = defineEmits<{ saved: [title: string]; leave: []; close: [] }>();
+const emit = defineEmits<{ leave: []; close: [] }>();
 const ditto = useDitto();
 const options = { initial: task, autoSave: false };
 const { data, stored, isMissing, isDirty, error, save, discard } = useDraft<Tasks>('tasks', () => task._id, options);
@@ -23,7 +24,7 @@ async function finish() {
   if (!title.trim()) {
     discard();
   } else if (isDirty.value && (await save())) {
-    emit('saved', title);
+    onSaved(title);
   }
 }
 

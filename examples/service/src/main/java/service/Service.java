@@ -27,7 +27,8 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 @RestController
 @RequestMapping("/tasks")
 public class Service {
-    private static final String SHOWN = "SELECT * FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id";
+    private static final String SHOWN =
+            "SELECT * FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id";
 
     record Task(String _id, String title, boolean done, boolean deleted, long createdAt) {}
 

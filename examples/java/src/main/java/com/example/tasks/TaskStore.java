@@ -7,7 +7,8 @@ import java.util.UUID;
 
 /** The tasks on this device. A write is on disk when its method returns, with or without a network. */
 final class TaskStore {
-    static final String TASKS = "SELECT _id, title, done FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id";
+    static final String TASKS =
+            "SELECT _id, title, done FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id";
 
     record Task(String _id, String title, boolean done) {}
 

@@ -101,6 +101,14 @@ class ExamplesTest {
         ann.says("Done? Enter keeps: no");
         ann.type("");
         again.says("2 [x] green tea");
+        ann.type("edit 2");
+        ann.says("Title? Enter keeps: green tea");
+        again.type("remove 2");
+        again.type("undo 1");
+        ann.says("1 [ ] eggs");
+        ann.type("black tea");
+        ann.type("");
+        again.says("2 [x] black tea");
         ann.endInput();
         assertThat(ann.ended()).isZero();
     }
