@@ -463,7 +463,7 @@ final class ShopDayTest {
         chain.await("the change is refused", () -> !till.select(refusals).isEmpty());
         assertThat(till.isSynced(commit)).isFalse();
         assertThat(withWrongMenu()).containsExactly(till);
-        till.execute("EVICT FROM menu" + where);
+        till.execute("DELETE FROM system:undelivered WHERE collection = 'menu'");
         chain.awaitNone("the price has returned", this::withWrongMenu);
     }
 

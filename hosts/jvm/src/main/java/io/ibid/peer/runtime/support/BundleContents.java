@@ -20,6 +20,9 @@ import java.util.Objects;
 
 /** Collects the files of a support bundle. It reads no documents, keys, tokens or environment variables. */
 final class BundleContents {
+    /** Only system:undelivered can be longer, and it lists the work that needs attention first. */
+    private static final int ROWS_MAX = 100_000;
+
     /** The {@code system:} collections that become a file each. */
     private static final List<String> COLLECTIONS = List.of(
             "system_info",
@@ -53,7 +56,10 @@ final class BundleContents {
         try (Published snapshot = database.published()) {
             Source source = snapshot.source(database.settings().reading());
             for (String name : COLLECTIONS) {
-                List<Value> rows = List.copyOf(Objects.requireNonNull(source.system(name), name));
+                List<Value> rows = Objects.requireNonNull(source.system(name), name).stream()
+                        .limit(ROWS_MAX)
+                        .map(Value.class::cast)
+                        .toList();
                 archive.add(name + ".json", json(new Value.Array(rows)));
                 checkDeadline.run();
             }
