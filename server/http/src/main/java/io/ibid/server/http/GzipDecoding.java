@@ -9,7 +9,6 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Set;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +92,7 @@ final class GzipDecoding implements ContentEncoding {
         public int read(byte[] bytes, int offset, int length) throws IOException {
             try {
                 if (inflated == null) {
-                    inflated = new GZIPInputStream(compressed, BUFFER_BYTES);
+                    inflated = new GzipMembers(compressed, BUFFER_BYTES);
                 }
                 int count = inflated.read(bytes, offset, length);
                 if (count < 0) {

@@ -131,6 +131,18 @@ public class GzipTest {
     }
 
     @Test
+    void a_few_empty_members_are_skipped_and_a_long_run_is_refused() throws Exception {
+        assertThat(postCompressed(gzip("", "", echo(1), ""))).startsWith("200");
+        byte[] empty = gzip("");
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        for (int i = 0; i < 1_000; i++) {
+            body.write(empty);
+        }
+        body.write(gzip(echo(1)));
+        assertThat(postCompressed(body.toByteArray())).startsWith("400").contains("empty members");
+    }
+
+    @Test
     void limits_count_inflated_bytes() throws Exception {
         assertThat(postCompressed(gzip(echo(5_000_000)))).startsWith("413").contains("limit of 100000 bytes");
         assertThat(postCompressed(gzip(echo(60_000)))).startsWith("400").contains("limit of 50000 bytes");

@@ -5,6 +5,7 @@ import static io.ibid.transfer.file.TransferThreshold.IMPORT_SAMPLE_BYTES;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.encryption.SealedFile;
+import io.ibid.server.http.GzipMembers;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -149,7 +149,7 @@ public final class InputFile implements AutoCloseable {
                 return count;
             }
         };
-        return isGzip ? new GZIPInputStream(counted, 1 << 16) : counted;
+        return isGzip ? new GzipMembers(counted, 1 << 16) : counted;
     }
 
     /** Opens the text at its beginning. Its reads fail with a {@link CommandFailure}. */
