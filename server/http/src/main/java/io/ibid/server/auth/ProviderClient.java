@@ -12,6 +12,7 @@ import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.ParseLimitException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.stream.ForwardProxy;
+import io.ibid.server.http.RenewedHttpClient;
 import java.io.ByteArrayOutputStream;
 import java.net.ConnectException;
 import java.net.URI;
@@ -37,8 +38,8 @@ public final class ProviderClient {
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
 
     /** One client for all providers, because each client has a thread. */
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final RenewedHttpClient HTTP =
+            new RenewedHttpClient(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1));
 
     private final String subject;
     private final Duration timeout;
@@ -169,7 +170,8 @@ public final class ProviderClient {
     private Response exchange(HttpRequest request, long deadline, CompletableFuture<Integer> status)
             throws ExecutionException, InterruptedException, TimeoutException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
-        CompletableFuture<HttpResponse<Void>> exchange = HTTP.sendAsync(request, head -> {
+        HttpClient client = HTTP.current();
+        CompletableFuture<HttpResponse<Void>> exchange = client.sendAsync(request, head -> {
             status.complete(head.statusCode());
             return HttpResponse.BodySubscribers.ofByteArrayConsumer(
                     piece -> piece.ifPresent(bytes -> append(body, bytes)));
@@ -178,6 +180,9 @@ public final class ProviderClient {
             exchange.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         } finally {
             exchange.cancel(true);
+            if (!status.isDone()) {
+                HTTP.onNoResponse(client);
+            }
         }
         ParseBudget budget = ParseBudget.upTo("the response", 16 * PROVIDER_RESPONSE_BYTES.value());
         try {

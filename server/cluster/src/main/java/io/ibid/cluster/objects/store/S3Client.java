@@ -7,6 +7,7 @@ import com.github.davidmoten.aws.lw.client.Request;
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.server.http.RenewedHttpClient;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,10 +66,8 @@ final class S3Client implements AutoCloseable {
     private final S3Credentials.Source credentials;
 
     /** It opens a connection for each concurrent request, without a limit, and reuses them. */
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT_TIMEOUT)
-            .build();
+    private final RenewedHttpClient http = new RenewedHttpClient(
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT));
 
     /** How far the server's clock is ahead of this machine's, once the server has rejected a signature for that. */
     private final AtomicLong skewMs = new AtomicLong();
@@ -250,12 +249,14 @@ final class S3Client implements AutoCloseable {
                 request.header(name, value);
             }
         });
+        HttpClient client = http.current();
         try {
-            HttpResponse<byte[]> response = http.send(request.build(), BodyHandlers.ofByteArray());
+            HttpResponse<byte[]> response = client.send(request.build(), BodyHandlers.ofByteArray());
             InputStream content = new ByteArrayInputStream(response.body());
             return new ResponseInputStream(
                     content, response.statusCode(), response.headers().map(), content);
         } catch (IOException e) {
+            http.onNoResponse(client);
             throw new IOException(e instanceof ConnectException ? "cannot connect" : e.toString(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
