@@ -23,9 +23,12 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
@@ -241,7 +244,15 @@ final class KafkaSink implements Sink {
 
     private SinkException failure(String operation, Exception cause) {
         return new SinkException(
-                "cannot " + operation + " the topic " + topic + " at " + settings + ": " + KafkaErrors.reason(cause));
+                "cannot " + operation + " the topic " + topic + " at " + settings + ": " + KafkaErrors.reason(cause),
+                isAboutRecord(cause));
+    }
+
+    private static boolean isAboutRecord(@Nullable Throwable failure) {
+        return failure instanceof RecordTooLargeException
+                || failure instanceof RecordBatchTooLargeException
+                || failure instanceof InvalidRecordException
+                || (failure != null && isAboutRecord(failure.getCause()));
     }
 
     @Override

@@ -92,7 +92,7 @@ class KafkaFeedTest {
     }
 
     @Test
-    void events_go_only_to_allowed_brokers_and_one_that_the_topic_rejects_is_named_and_skipped() throws Exception {
+    void events_go_only_to_allowed_brokers_and_one_that_the_topic_rejects_is_replaced() throws Exception {
         try (Admin kafka = Admin.create(KafkaSettings.of(TestKafka.bootstrap()).admin("test"))) {
             NewTopic small = new NewTopic(topic, 1, (short) 1).configs(Map.of("max.message.bytes", "100000"));
             kafka.createTopics(List.of(small)).all().get();
@@ -111,8 +111,6 @@ class KafkaFeedTest {
         awaitFeed("send to " + TestKafka.bootstrap());
 
         send(KEY, "POST", "feed-hosts", "{'hosts':['localhost','127.0.0.1']}");
-        awaitFeed("\"failedEvent\":{\"_id\":2,");
-        assertThat(send(admin, "POST", "feeds/f/skip", "{'sequence':2}")).startsWith("200");
         awaitFeed("\"deliveredEvents\":2,\"droppedEvents\":1");
     }
 }

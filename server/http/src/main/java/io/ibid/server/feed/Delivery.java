@@ -28,11 +28,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Moves one feed's events from its outbox to its sink, on a thread of its own. It holds neither a lock nor a snapshot
  * while it waits for the sink, so a slow sink delays nothing else. It retries every failure with backoff, until the
- * delivery stops or the failing event is skipped.
+ * delivery stops or the failing event is skipped. An event that the sink keeps rejecting is replaced by a
+ * {@code requeryRequired}.
  */
 final class Delivery {
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
     private static final long FIRST_BACKOFF_MS = 100;
+    private static final int REJECTIONS_MAX = 3;
     private static final Duration STOP_WAIT = Duration.ofSeconds(2);
 
     /** How often an idle feed polls its outbox. It must poll because a new store id adds an event without a commit. */
@@ -68,6 +70,11 @@ final class Delivery {
     private @Nullable Sink sink;
     private final Backoff backoff = new Backoff(FIRST_BACKOFF_MS, FEED_BACKOFF_MS::cap);
     private @Nullable FailedEvent failed;
+
+    /** How often the sink has rejected the event with the number {@link #rejectedSequence}. */
+    private int rejections;
+
+    private long rejectedSequence;
 
     /** The sink has all events before this position. The stored position lags behind it. */
     private Outbox.Position delivered;
@@ -128,29 +135,44 @@ final class Delivery {
      * call this.
      */
     void skip(FailedEvent event) throws InterruptedException {
-        reportedDrops.incrementAndGet();
-        store.skip(feed, event.end());
-        skipped = event.sequence();
+        drop(event);
         skips.release();
         LOG.warn("The feed {} of database {} has skipped its {}", definition.name(), database.databaseId(), event);
     }
 
+    private void drop(FailedEvent event) throws InterruptedException {
+        reportedDrops.incrementAndGet();
+        store.skip(feed, event.end());
+        skipped = event.sequence();
+    }
+
     private void run() {
+        Throwable failure = null;
         try {
             while (!isStopping && !database.isClosed()) {
                 try {
+                    if (failure != null) { // within the try, because a full heap can fail the report too
+                        prepareRetry(failure);
+                    }
                     stream();
                 } catch (SinkException | RuntimeException | Error e) { // a dead thread would look like a healthy feed
-                    if (!isStopping && !database.isClosed()) {
-                        report(e);
-                        backOff();
-                    }
+                    failure = e;
                 }
             }
         } catch (InterruptedException stopping) {
             // Only stop() interrupts this thread.
         } finally {
             finish();
+        }
+    }
+
+    /** The next attempt opens a new sink, because a client whose thread has died would fail for ever. */
+    private void prepareRetry(Throwable failure) throws InterruptedException {
+        try {
+            report(failure);
+            closeSink();
+        } finally {
+            backOff();
         }
     }
 
@@ -211,9 +233,33 @@ final class Delivery {
         try {
             return connected.send(events);
         } catch (SinkException | RuntimeException | Error e) {
-            failed = FailedEvent.of(events.getFirst(), delivered);
+            FailedEvent event = FailedEvent.of(events.getFirst(), delivered);
+            failed = event;
+            if (e instanceof SinkException refusal && refusal.isRejection()) {
+                rejections = event.sequence() == rejectedSequence ? rejections + 1 : 1;
+                rejectedSequence = event.sequence();
+                if (rejections >= REJECTIONS_MAX && !events.getFirst().isRequeryRequired()) {
+                    replaceRejected(connected, events.getFirst(), event, refusal);
+                    return 1;
+                }
+            }
             throw e;
         }
+    }
+
+    /** Sends a {@code requeryRequired} in place of an event. If the sink does not accept that either, the event stays. */
+    private void replaceRejected(Sink connected, FeedEvent rejected, FailedEvent event, SinkException refusal)
+            throws SinkException, InterruptedException {
+        requireAllowedHosts(connected);
+        connected.send(List.of(rejected.asRequeryRequired()));
+        failed = null;
+        drop(event);
+        LOG.warn(
+                "The feed {} of database {} has replaced its {} by requeryRequired: {}",
+                definition.name(),
+                database.databaseId(),
+                event,
+                refusal.getMessage());
     }
 
     /**
@@ -239,9 +285,10 @@ final class Delivery {
     }
 
     private void closeSink() {
-        if (sink != null) {
-            sink.close();
-            sink = null;
+        Sink open = sink;
+        sink = null;
+        if (open != null) {
+            open.close();
         }
     }
 

@@ -138,8 +138,10 @@ final class WebhookSink implements Sink {
             throw new SinkException("the webhook " + ProviderClient.describe(e));
         }
         if (status / 100 != 2) {
-            throw new SinkException("the webhook responded with HTTP status " + status
-                    + (status / 100 == 3 ? ", and redirects are not followed" : ""));
+            throw new SinkException(
+                    "the webhook responded with HTTP status " + status
+                            + (status / 100 == 3 ? ", and redirects are not followed" : ""),
+                    status == 400 || status == 413 || status == 422);
         }
     }
 

@@ -24,6 +24,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,7 @@ class DeliveryTest {
     Path folder;
 
     private final BlockingQueue<String> confirmed = new LinkedBlockingQueue<>();
+    private final AtomicInteger openings = new AtomicInteger();
     private volatile FeedHosts allowed = FeedHosts.ANY;
     private volatile Script script = () -> {};
 
@@ -72,6 +74,7 @@ class DeliveryTest {
 
         @Override
         public Sink open(Fields configuration, FeedSource source) {
+            openings.incrementAndGet();
             return this;
         }
 
@@ -124,6 +127,22 @@ class DeliveryTest {
         script = () -> {
             if (!hasFailed.getAndSet(true)) {
                 throw new OutOfMemoryError("a large event");
+            }
+        };
+        try (OpenDatabase database = open("data")) {
+            define(database, "f");
+            insert(database);
+            try (Feeds feeds = deliver(database)) {
+                assertThat(confirmed.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).contains("upsert");
+            }
+        }
+    }
+
+    @Test
+    void a_sink_that_keeps_failing_is_replaced() throws Exception {
+        script = () -> {
+            if (openings.get() == 1) {
+                throw new IllegalStateException("the client's thread has ended");
             }
         };
         try (OpenDatabase database = open("data")) {

@@ -272,8 +272,39 @@ class FeedsTest {
     }
 
     @Test
-    void an_event_that_is_always_rejected_is_named_and_a_skip_gives_up_only_that_one_for_good() throws Exception {
+    void a_rejected_event_becomes_a_requery_that_names_its_document() throws Exception {
         script = request -> request.body.length() > 1_000 ? 413 : 204;
+        create("f", "", "");
+        execute("INSERT INTO cars DOCUMENTS ({'_id':'a','t':'" + "x".repeat(1_000) + "'})");
+        insert(0, 1);
+        awaitIdle("f");
+
+        assertThat(events("f")).hasSize(2);
+        assertThat(events("f").getFirst())
+                .isEqualTo("{'txnId':1,'type':'requeryRequired','documents':[{'collection':'cars','_id':'a'}]}");
+        assertThat(get("/api/v5/feeds/f")).contains("\"deliveredEvents\":1,\"droppedEvents\":1");
+    }
+
+    @Test
+    void a_sink_that_rejects_the_requery_too_loses_no_event() throws Exception {
+        CountDownLatch requeried = new CountDownLatch(1);
+        script = request -> {
+            if (request.body.contains("requeryRequired")) {
+                requeried.countDown();
+                return 400;
+            }
+            return requeried.getCount() == 0 ? 204 : 400;
+        };
+        create("f", "", "");
+        insert(0, 1);
+        awaitIdle("f");
+
+        assertThat(events("f")).singleElement().asString().contains("upsert");
+    }
+
+    @Test
+    void an_event_that_always_fails_is_named_and_a_skip_gives_up_only_that_one_for_good() throws Exception {
+        script = request -> request.body.length() > 1_000 ? 500 : 204;
         create("f", "", "'concurrency':4,");
         assertThat(server.call("POST", "/api/v5/feeds/f/skip", null).body()).contains("it is not failing");
         String large = "'" + "x".repeat(1_000) + "'";
@@ -281,7 +312,7 @@ class FeedsTest {
                 + "})");
         insert(0, 20);
 
-        Wait.until(() -> get("/api/v5/feeds/f").contains("HTTP status 413"));
+        Wait.until(() -> get("/api/v5/feeds/f").contains("HTTP status 500"));
         assertThat(((Value.Text) status("f", "error")).value())
                 .contains("event 2 (collection \"cars\", _id \"b\", txnId 1, ");
         assertThat(server.call("POST", "/api/v5/feeds/f/skip", "{'txnId':2}").statusCode())

@@ -55,8 +55,19 @@ public record FeedEvent(long timeMs, byte[] key, byte[] json) {
 
     /** Returns the event which tells the consumer that events up to this commit are missing. */
     public static FeedEvent requeryRequired(long commit, long timeMs) {
+        return requeryRequired(commit, "", timeMs);
+    }
+
+    /** Returns the {@code requeryRequired} that replaces this event, and names its document. */
+    public FeedEvent asRequeryRequired() {
+        return requeryRequired(commit(), new String(key, StandardCharsets.UTF_8), timeMs);
+    }
+
+    private static FeedEvent requeryRequired(long commit, String documents, long timeMs) {
         return new FeedEvent(
-                timeMs, new byte[0], utf8("{\"txnId\":" + commit + ",\"type\":\"requeryRequired\",\"documents\":[]}"));
+                timeMs,
+                new byte[0],
+                utf8("{\"txnId\":" + commit + ",\"type\":\"requeryRequired\",\"documents\":[" + documents + "]}"));
     }
 
     private static byte[] utf8(String text) {
