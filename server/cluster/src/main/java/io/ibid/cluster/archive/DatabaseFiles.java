@@ -105,12 +105,24 @@ record DatabaseFiles(SealedFiles files, DatabaseKey key) {
     /** Returns the generation with the base on which a generation builds, or null if the archive lacks it. */
     @Nullable
     Generation baseOf(String generation) {
+        Generation first = firstOfChain(generation);
+        return first != null && first.hasBase() && !list(BASES, first.id()).isEmpty() ? first : null;
+    }
+
+    /** Returns whether a generation builds on a base whose upload was never completed. */
+    boolean hasUnfinishedBase(String generation) {
+        Generation first = firstOfChain(generation);
+        return first != null && !first.hasBase();
+    }
+
+    /** Returns the generation with which a generation's chain begins, or null if a descriptor is missing or damaged. */
+    private @Nullable Generation firstOfChain(String generation) {
         try {
             Generation step = read(generation);
             while (!step.hasBase() && !step.previous().isEmpty()) {
                 step = read(step.previous());
             }
-            return step.hasBase() && !list(BASES, step.id()).isEmpty() ? step : null;
+            return step;
         } catch (IbidException e) {
             if (e.code() != ErrorCode.STORE_CORRUPT) {
                 throw e;

@@ -266,6 +266,14 @@ final class Shipper {
     private void resume(Spool.Shipped shipped) {
         claim();
         Generation base = files.baseOf(shipped.generation());
+        if (base == null && files.hasUnfinishedBase(shipped.generation())) {
+            LOG.info(
+                    "The archive of the database {} gets a new base, because its last one was not completed",
+                    files.id());
+            progress.reset(session.clock().nowUs());
+            needBase();
+            return;
+        }
         ChainEnd chain = new ChainEnd(base == null ? "" : base.id(), shipped.generation(), shipped.write());
         if (base == null) {
             onArchiveLost(null, chain, "the base of the generation " + shipped.generation() + " is missing");

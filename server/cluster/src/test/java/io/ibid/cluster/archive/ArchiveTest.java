@@ -492,6 +492,27 @@ final class ArchiveTest {
         assertThat(restoredOrders(null)).containsExactly(1, 2, 3);
     }
 
+    @Test
+    void a_base_that_a_kill_has_interrupted_is_begun_again_without_a_finding() throws Exception {
+        slowUploads = "bases/";
+        try (ArchivedServer server = serve("data")) {
+            try {
+                server.order(MAIN, 1);
+                Wait.until(() -> !files("segments").isEmpty());
+                DataFolders.copy(root.resolve("data"), root.resolve("killed"), DataFolders.Copy.VOLUME);
+                DataFolders.copy(root.resolve("archive"), root.resolve("at-the-kill"), DataFolders.Copy.FILES);
+            } finally {
+                slowUploads = null;
+            }
+        }
+        DataFolders.copy(root.resolve("at-the-kill"), root.resolve("archive"), DataFolders.Copy.FILES);
+        try (ArchivedServer server = serve("killed")) {
+            server.flush();
+            assertThat(server.archive(MAIN).status().verification().damage()).isEmpty();
+        }
+        assertThat(restoredOrders(null)).containsExactly(1);
+    }
+
     /** Archives three orders in a segment each, and returns the segment of the second. */
     private Path archiveThreeOrders(ArchivedServer server) throws Exception {
         server.order(MAIN, 1);
