@@ -211,10 +211,10 @@ final class NaiveStore {
                 if (isSame(value, read.get(name)) || isSame(value, stored.get(name))) {
                     continue;
                 }
-                if (value.equals(Value.MISSING)) {
-                    unset(document, List.of(name), fields);
-                } else {
+                if (!value.equals(Value.MISSING)) {
                     fields.assign(document, List.of(name), value);
+                } else if (isSame(read.get(name), stored.get(name))) {
+                    unset(document, List.of(name), fields); // a field that has changed since the read stays
                 }
             }
         }
