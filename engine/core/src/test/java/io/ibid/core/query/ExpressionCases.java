@@ -254,9 +254,12 @@ class ExpressionCases extends Dice {
         String x = operand(anyKind(), depth - 1);
         String in = maybe(3) ? "NOT" + GAP + "IN" : "IN";
         return switch (below(3)) {
-            case 0 -> join(x, in, operand('A', depth - 1));
+            // An array argument must not be the only element of a list.
+            case 0 -> {
+                String array = operand('A', depth - 1);
+                yield join(x, in, array.matches("(?s)[(\\[].*:.*") ? "coalesce(" + array + ")" : array);
+            }
             case 1 -> {
-                // An array argument must not be the only element.
                 String element = operand(anyKind(), depth - 1);
                 yield join(x, in, "(", element, element.contains(":") ? ", 0" : "", ")");
             }
