@@ -189,16 +189,16 @@ public final class OpenDatabase implements AutoCloseable {
                     new BlockingLocalState(database.localState(), loop, calls, this::closedError, this::refuseNesting);
             this.settings =
                     options.server() ? new StoredSettings(database.parameters(), localState) : database.parameters();
+            this.feeds = new FeedStore(database, loop, calls, this::closedError);
             this.statements = new Statements(
                     engine,
                     loop,
                     new LocalWriter(database, loop, threads.syncs()),
-                    new Administration(engine, settings, sync),
+                    new Administration(engine, settings, sync, feeds),
                     calls,
                     this::closedError);
             this.attachments = new AttachmentStore(engine, calls, this::closedError, statements::refuseNesting);
             this.diskQuota = new DiskQuotaControl(database.writer().quota(), directory, attachments);
-            this.feeds = new FeedStore(database, loop, calls, this::closedError);
             this.backups = new BackupSources(database, directory, loop, calls, this::closedError);
             this.supportBundles = new SupportBundles(
                     database,

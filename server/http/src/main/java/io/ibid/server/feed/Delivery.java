@@ -5,6 +5,8 @@ import static io.ibid.core.threshold.StoreThreshold.FEED_BACKOFF_MS;
 
 import io.ibid.core.env.Backoff;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.core.settings.Catalogue;
 import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.FeedSet;
@@ -66,6 +68,9 @@ final class Delivery {
     private volatile boolean isStopping;
     private volatile @Nullable Problem problem;
 
+    /** Why the feed keeps an earlier schema. It delivers events nevertheless. */
+    private volatile @Nullable Problem outdatedSchema;
+
     // The open sink. This field and those below are confined to the delivery's thread.
     private @Nullable Sink sink;
     private final Backoff backoff = new Backoff(FIRST_BACKOFF_MS, FEED_BACKOFF_MS::cap);
@@ -75,6 +80,7 @@ final class Delivery {
     private int rejections;
 
     private long rejectedSequence;
+    private @Nullable DeclaredSchema followedSchema;
 
     /** The sink has all events before this position. The stored position lags behind it. */
     private Outbox.Position delivered;
@@ -126,6 +132,11 @@ final class Delivery {
 
     @Nullable
     Problem problem() {
+        Problem failure = failure();
+        return failure == null ? outdatedSchema : failure;
+    }
+
+    private @Nullable Problem failure() {
         Problem last = problem;
         return last != null && last.event != null && last.event.sequence() <= skipped ? null : last;
     }
@@ -181,6 +192,7 @@ final class Delivery {
         if (store.hasGap()) {
             store.closeGap();
         }
+        followSchema();
         reportDrops(outbox());
         storePosition();
         SinkSecrets.requireComplete(definition.sink(), Value.Struct.EMPTY);
@@ -190,6 +202,7 @@ final class Delivery {
         sink = connected;
         connected.connect();
         while (!isStopping) {
+            followSchema();
             long commit = database.publishedCommit();
             Outbox outbox = outbox();
             reportDrops(outbox);
@@ -211,6 +224,28 @@ final class Delivery {
                         commit + 1, delivered.isAfter(stored) ? FEED_ACKNOWLEDGE_MS.value() : IDLE_POLL_MS);
             }
         }
+    }
+
+    /**
+     * Adopts a schema that no statement has passed to this feed, such as a configured one. An app sets its schema after
+     * each opening, so there the absence of one changes nothing.
+     */
+    private void followSchema() throws InterruptedException {
+        DeclaredSchema schema = database.parameters().get(Catalogue.SCHEMA);
+        if (schema.equals(followedSchema)) {
+            return;
+        }
+        boolean isKnown = database.options().server() || !schema.collections().isEmpty();
+        String objection = isKnown ? store.followSchema(feed) : null;
+        followedSchema = schema;
+        if (objection == null) {
+            outdatedSchema = null;
+            return;
+        }
+        String message = "its events follow an earlier schema, because under the present one " + objection
+                + ". Correct the schema, or create the feed anew";
+        outdatedSchema = new Problem(message, Instant.now(), null);
+        LOG.warn("The feed {} of database {}: {}", definition.name(), database.databaseId(), message);
     }
 
     private void send(Sink connected, FeedSet.Events pending) throws SinkException, InterruptedException {
@@ -328,7 +363,7 @@ final class Delivery {
         boolean isExpected = failure instanceof SinkException || failure instanceof IbidException;
         String cause = isExpected ? String.valueOf(failure.getMessage()) : "internal error, see the server's log";
         String message = failed == null ? cause : cause + ", at " + failed;
-        Problem last = problem();
+        Problem last = failure();
         problem = new Problem(message, last == null ? Instant.now() : last.since(), failed);
         failed = null;
         if (last == null || !last.message().equals(message)) {

@@ -83,7 +83,9 @@ public final class Feeds implements AutoCloseable {
     void updateSink(String name, Role role, UnaryOperator<Value.Struct> update) throws InterruptedException {
         change(() -> {
             Delivery delivery = changeable(name, role);
-            FeedDefinition definition = delivery.definition();
+            // The stored definition may have a newer schema than the delivery's.
+            FeedDefinition definition =
+                    database.feeds().feeds().definitions().getOrDefault(delivery.feed(), delivery.definition());
             database.feeds().update(delivery.feed(), definition.withSink(update.apply(definition.sink())));
         });
     }

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -151,8 +152,43 @@ class FeedsTest {
     }
 
     @Test
-    void a_feed_keeps_the_schema_under_which_it_was_created() throws InterruptedException {
-        create("stored", "", "");
+    void a_feed_follows_a_changed_schema_and_requires_a_requery() throws InterruptedException {
+        execute("ALTER SYSTEM SET schema = 'COLLECTION cars (n INTEGER)'");
+        create("f", "", "");
+        insert(0, 1);
+        execute("ALTER SYSTEM SET schema = 'COLLECTION cars (n INTEGER, tip INTEGER)'");
+        execute("UPDATE cars SET tip = 5 WHERE _id = 0");
+        awaitIdle("f");
+
+        assertThat(events("f")).hasSize(3);
+        assertThat(events("f").get(1)).isEqualTo("{'txnId':1,'type':'requeryRequired','documents':[]}");
+        assertThat(events("f").get(2)).contains("'newValue':{'_id':0,'n':0,'tip':5}");
+    }
+
+    @Test
+    void the_declaration_of_another_collection_requires_no_requery() throws InterruptedException {
+        create("f", "", "");
+        execute("INSERT INTO boats DOCUMENTS ({'_id':1})");
+        insert(0, 1);
+        execute("ALTER SYSTEM SET schema = 'COLLECTION boats (n INTEGER)'");
+        insert(1, 2);
+        awaitIdle("f");
+
+        assertThat(events("f")).hasSize(2).allMatch(event -> event.contains("upsert"));
+    }
+
+    @Test
+    void a_feed_whose_condition_a_schema_invalidates_reports_that_and_continues() throws InterruptedException {
+        create("f", "'condition':'n = 0',", "");
+        execute("ALTER SYSTEM SET schema = 'COLLECTION cars (m INTEGER)'");
+        execute(DeclaredSchema.UNDECLARED + "INSERT INTO cars DOCUMENTS ({'_id':1,'n':0})");
+
+        Wait.until(() -> get("/api/v5/feeds/f").contains("follow an earlier schema"));
+        Wait.until(() -> events("f").size() == 1);
+    }
+
+    @Test
+    void events_and_conditions_see_documents_as_the_schema_declares_them() throws InterruptedException {
         execute("INSERT INTO cars DOCUMENTS ({'_id':1,'n':1,'more':1}), ({'_id':2,'n':'x'})");
         execute("ALTER SYSTEM SET schema = 'COLLECTION cars (n INTEGER REQUIRED, tags LIST OF STRING)'");
         create("typed", "'backfill':true,'condition':'n > 0',", "");
@@ -160,22 +196,20 @@ class FeedsTest {
                 + url("bad") + "'}}";
         assertThat(server.call("POST", "/api/v5/feeds", misspelt).body()).contains("the condition is invalid", "tags");
         awaitIdle("typed");
-        execute("ALTER SYSTEM RESET schema");
         server.close();
         server = new RealServer(folder);
 
-        execute("UPDATE cars SET more = 2 WHERE _id = 1");
-        execute("UPDATE cars SET n = 2, tags = {'k':{'at':[0,1],'value':'a'}} WHERE _id = 2");
-        execute("UPDATE cars UNSET n WHERE _id = 1");
+        execute(DeclaredSchema.UNDECLARED + "UPDATE cars SET more = 2 WHERE _id = 1");
+        execute(DeclaredSchema.UNDECLARED
+                + "UPDATE cars SET n = 2, tags = {'k':{'at':[0,1],'value':'a'}} WHERE _id = 2");
+        execute(DeclaredSchema.UNDECLARED + "UPDATE cars UNSET n WHERE _id = 1");
         awaitIdle("typed");
-        awaitIdle("stored");
         assertThat(events("typed"))
                 .map(event -> event.substring(event.indexOf("'method'")))
                 .containsExactlyInAnyOrder(
                         "'method':'upsert','oldValue':null,'newValue':{'_id':1,'n':1}}}",
                         "'method':'upsert','oldValue':null,'newValue':{'_id':2,'n':2,'tags':['a']}}}",
                         "'method':'remove','value':{'_id':1,'n':1}}}");
-        assertThat(events("stored")).hasSize(5).anyMatch(event -> event.contains("'more':2"));
         assertThat(get("/api/v5/feeds/typed")).doesNotContain("COLLECTION");
     }
 

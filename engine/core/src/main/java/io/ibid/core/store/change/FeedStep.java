@@ -26,4 +26,11 @@ public sealed interface FeedStep {
     record Backfill(int feed, List<FeedEvent> events, Outbox.@Nullable Backfill rest) implements FeedStep {}
 
     record Sweep() implements FeedStep {}
+
+    /**
+     * Gives a feed the definition under a changed schema.
+     *
+     * @param requeries whether stored documents may look different now, of which no event would tell the consumer
+     */
+    record Retype(int feed, FeedDefinition definition, boolean requeries) implements FeedStep {}
 }

@@ -203,6 +203,14 @@ final class FeedWriter {
                 outboxes.put(create.feed(), Outbox.EMPTY.withBackfill(create.backfill()));
             }
             case FeedStep.Update update -> define(update.feed(), update.definition());
+            case FeedStep.Retype(int feed, FeedDefinition definition, boolean requeries) -> {
+                define(feed, definition);
+                if (requeries) {
+                    append(
+                            feed,
+                            new Stored(FeedEvent.requeryRequired(base.head().commit(), timeMs)));
+                }
+            }
             case FeedStep.Delete(int feed) -> {
                 definitions = new TreeMap<>(definitions);
                 definitions.remove(feed);

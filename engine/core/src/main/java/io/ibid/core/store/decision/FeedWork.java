@@ -8,6 +8,7 @@ import static io.ibid.core.threshold.StoreThreshold.FEED_DEFINITION_BYTES;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.FeedStep;
@@ -59,6 +60,24 @@ public final class FeedWork {
     public static Change update(Head head, int feed, FeedDefinition definition) {
         requireSmall(definition);
         return ifPresent(head, feed, new FeedStep.Update(feed, definition));
+    }
+
+    /**
+     * Makes a feed's later events show documents as a schema declares them.
+     *
+     * @throws IbidException {@code validation/invalid} if the feed's condition is invalid under that schema
+     */
+    public static Change followSchema(Head head, int feed, DeclaredSchema schema) {
+        Image image = head.image();
+        FeedDefinition stored = image.feeds().definitions().get(feed);
+        List<String> changed = stored == null ? List.of() : stored.source().changedBy(schema);
+        if (stored == null || changed.isEmpty()) {
+            return Change.NOTHING;
+        }
+        boolean mayHaveDocuments = changed.stream().anyMatch(name -> image.collection(name) != 0);
+        return change(
+                head,
+                new FeedStep.Retype(feed, stored.withSource(stored.source().under(schema)), mayHaveDocuments));
     }
 
     private static void requireSmall(FeedDefinition definition) {

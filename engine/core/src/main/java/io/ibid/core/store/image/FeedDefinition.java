@@ -9,9 +9,11 @@ import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.syntax.Notation;
 import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.query.syntax.QueryException;
+import io.ibid.core.query.syntax.SchemaPrinter;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteReader;
@@ -21,10 +23,12 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +50,7 @@ public record FeedDefinition(String name, Source source, long retentionBytes, lo
         private final @Nullable SubscriptionQuery query;
         private final List<String> connected;
 
-        /** The schema as it was when the feed was created. */
+        /** The schema that the feed has last followed. */
         private final DeclaredSchema schema;
 
         private final Map<String, Typing> typings = new LinkedHashMap<>();
@@ -109,6 +113,31 @@ public record FeedDefinition(String name, Source source, long retentionBytes, lo
             }
         }
 
+        /**
+         * Returns this source under another schema.
+         *
+         * @throws IbidException as the constructor, if the condition is invalid under that schema
+         */
+        public Source under(DeclaredSchema other) {
+            return new Source(collection, condition, hideHusks, other);
+        }
+
+        /** Returns the covered collections that another schema declares differently. A connector has none. */
+        public List<String> changedBy(DeclaredSchema other) {
+            if (isOfConnector() || schema.equals(other)) {
+                return List.of();
+            }
+            TreeSet<String> names = new TreeSet<>(schema.collections().keySet());
+            names.addAll(other.collections().keySet());
+            names.removeIf(name -> !covers(name) || declaration(schema, name).equals(declaration(other, name)));
+            return List.copyOf(names);
+        }
+
+        private static String declaration(DeclaredSchema declared, String name) {
+            FieldShape shape = declared.collections().get(name);
+            return shape == null ? "" : SchemaPrinter.print(Collections.singletonMap(name, shape));
+        }
+
         public @Nullable String collection() {
             return collection;
         }
@@ -141,6 +170,10 @@ public record FeedDefinition(String name, Source source, long retentionBytes, lo
         public Typing typing(String name) {
             return typings.getOrDefault(name, Typing.FLEXIBLE);
         }
+    }
+
+    public FeedDefinition withSource(Source other) {
+        return new FeedDefinition(name, other, retentionBytes, createdMs, sink);
     }
 
     public FeedDefinition withSink(Value.Struct other) {
@@ -182,7 +215,7 @@ public record FeedDefinition(String name, Source source, long retentionBytes, lo
 
     private static Source withSchema(Source source, String schema) {
         try {
-            return new Source(source.collection, source.condition, source.hideHusks, Schemas.parse(schema));
+            return source.under(Schemas.parse(schema));
         } catch (IbidException e) {
             throw new MalformedException(String.valueOf(e.getMessage()));
         }

@@ -2,7 +2,9 @@ package io.ibid.peer.runtime.feed;
 
 import io.ibid.core.database.Database;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.schema.DeclaredSchema;
 import io.ibid.core.store.Decided;
+import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.decision.FeedWork;
 import io.ibid.core.store.decision.WriteSettings;
@@ -19,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The definitions and outboxes of a database's change feeds. Reads see only durable data, and a write returns once it
@@ -91,6 +94,36 @@ public final class FeedStore {
 
     public void update(int feed, FeedDefinition definition) throws InterruptedException {
         write(head -> FeedWork.update(head, feed, definition));
+    }
+
+    /**
+     * Makes all feeds follow the database's schema, except those that {@link #followSchema(int)} cannot change. Their
+     * deliveries report the reason.
+     */
+    public void followSchema() throws InterruptedException {
+        for (int feed : feeds().definitions().keySet()) {
+            followSchema(feed);
+        }
+    }
+
+    /** Makes a feed follow the database's schema. Returns null, or why the feed must keep its earlier one. */
+    public @Nullable String followSchema(int feed) throws InterruptedException {
+        FeedDefinition definition = feeds().definitions().get(feed);
+        DeclaredSchema schema = schema();
+        if (definition == null || definition.source().changedBy(schema).isEmpty()) {
+            return null;
+        }
+        try {
+            definition.source().under(schema);
+        } catch (IbidException invalid) {
+            return invalid.getMessage();
+        }
+        write(head -> schema.equals(schema()) ? FeedWork.followSchema(head, feed, schema) : Change.NOTHING);
+        return null;
+    }
+
+    private DeclaredSchema schema() {
+        return database.settings().options().schema();
     }
 
     public void delete(int feed) throws InterruptedException {

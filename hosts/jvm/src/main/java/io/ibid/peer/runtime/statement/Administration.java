@@ -8,6 +8,8 @@ import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.execution.Settings;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementKind;
+import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.peer.runtime.feed.FeedStore;
 import io.ibid.peer.runtime.sync.SyncControl;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.statement.ExecuteOptions;
@@ -29,12 +31,14 @@ public final class Administration {
     private final Database database;
     private final Settings settings;
     private final SyncControl sync;
+    private final FeedStore feeds;
 
-    public Administration(Engine engine, Settings settings, SyncControl sync) {
+    public Administration(Engine engine, Settings settings, SyncControl sync, FeedStore feeds) {
         this.engine = engine;
         this.database = engine.database();
         this.settings = settings;
         this.sync = sync;
+        this.feeds = feeds;
     }
 
     private Settings settingsFor(ExecuteOptions how) {
@@ -48,9 +52,13 @@ public final class Administration {
     Result run(StatementRun run) {
         return switch (run.kind().needs()) {
             case SETTINGS -> {
+                DeclaredSchema before = database.settings().options().schema();
                 Result result = run.configure(settingsFor(run.options()));
                 if (run.kind() == StatementKind.ALTER_SYSTEM) {
                     sync.parametersChanged();
+                    if (!before.equals(database.settings().options().schema())) {
+                        retypeFeeds();
+                    }
                 }
                 yield result;
             }
@@ -58,6 +66,16 @@ public final class Administration {
             case SCHEMA, ADVISED_SCHEMA -> changeIndexes(run);
             case SOURCE, TARGET -> throw new AssertionError(run.kind() + " is about documents");
         };
+    }
+
+    private void retypeFeeds() {
+        try {
+            feeds.followSchema();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IbidException(
+                    ErrorCode.QUERY_EXECUTION, "Interrupted while the feeds were adopting the changed schema", e);
+        }
     }
 
     private Result changeIndexes(StatementRun run) {
