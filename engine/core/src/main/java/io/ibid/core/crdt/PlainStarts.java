@@ -84,7 +84,8 @@ public final class PlainStarts {
     private boolean isCounterUnknownTo(VersionVector side) {
         SortedMap<Dot, Cell> cells = countedCells();
         boolean hasUnknownBeginning = cells.keySet().stream().anyMatch(CounterStarts::isShared)
-                || (isRestarted() && !side.covers(epoch))
+                || ((isRestarted() || isInsert(epoch)) && !side.covers(epoch))
+                || cells.keySet().stream().anyMatch(this::isInsert)
                 || cells.keySet().stream().allMatch(dot -> side.get(dot.actor()) == 0)
                 || Amendment.cellsOf(document.slots.get(new SlotKey(key.path(), FieldType.REGISTER)))
                         .entrySet()
@@ -123,8 +124,12 @@ public final class PlainStarts {
     }
 
     private boolean isInserted() {
+        return isInsert(writtenAt);
+    }
+
+    private boolean isInsert(Dot event) {
         Slot inserts = document.slots.get(SlotKey.EXIST);
-        return inserts != null && inserts.cell(writtenAt) != null;
+        return inserts != null && inserts.cell(event) != null;
     }
 
     /** As the start of an INSERT does, this one precedes its number, and so the event that writes it. */

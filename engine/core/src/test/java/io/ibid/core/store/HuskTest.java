@@ -161,6 +161,25 @@ class HuskTest {
     }
 
     @Test
+    void two_peers_that_insert_over_the_husk_keep_both_counts() {
+        for (SearchedStore peer : List.of(here, other)) {
+            run(peer, "INSERT INTO COLLECTION c (n COUNTER) DOCUMENTS ({'_id': 1, 'n': 100}) ON ID CONFLICT DO NOTHING");
+            run(peer, "UPDATE c APPLY n INCREMENT BY -4 WHERE _id = 1");
+        }
+        sync();
+        assertThat(run(here, "SELECT * FROM c WHERE _id = 1")).containsExactly("{\"_id\":1,\"n\":92}");
+    }
+
+    @Test
+    void a_plain_number_over_the_husk_starts_the_counter_of_a_concurrent_insert() {
+        run(here, "INSERT INTO COLLECTION c (n COUNTER) DOCUMENTS ({'_id': 1, 'n': 0})");
+        other.store.advanceClock(1_000);
+        run(other, "INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 100})");
+        sync();
+        assertThat(run(here, "SELECT n FROM COLLECTION c (n COUNTER) WHERE _id = 1")).containsExactly("{\"n\":100}");
+    }
+
+    @Test
     void an_upsert_of_differences_brings_back_no_fragment() {
         run(here, "DELETE FROM c WHERE _id = 2");
         run(other, "INSERT INTO c DOCUMENTS ({'_id': 2, 'n': 2, 'note': 'x'}) ON ID CONFLICT DO UPDATE_LOCAL_DIFF");
