@@ -56,7 +56,10 @@ class ReleasedIntentTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void no_work_is_lost_beside_a_device_of_the_release(long seed) {
-        IntentRun.verify(seed, IntentFeature.of(seed), release);
+        Set<IntentFeature> features = IntentFeature.of(seed);
+        features.remove(IntentFeature.APPS_WITHOUT_SCHEMA); // that run has no device of the release
+        features.add(IntentFeature.DECLARED_CREATIONS);
+        IntentRun.verify(seed, features, release);
     }
 
     @Test

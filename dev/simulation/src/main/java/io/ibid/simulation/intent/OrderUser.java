@@ -161,6 +161,9 @@ final class OrderUser {
         }
 
         void create() {
+            if (app == OrderApp.UNDECLARED && features.contains(IntentFeature.DECLARED_CREATIONS)) {
+                return;
+            }
             OrderDraft draft = draft(Value.Struct.EMPTY.with("_id", Value.of(OrderHistory.ID)));
             draft.create();
             boolean isNew = screen.stored.isEmpty();

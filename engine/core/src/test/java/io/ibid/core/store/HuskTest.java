@@ -163,7 +163,9 @@ class HuskTest {
     @Test
     void two_peers_that_insert_over_the_husk_keep_both_counts() {
         for (SearchedStore peer : List.of(here, other)) {
-            run(peer, "INSERT INTO COLLECTION c (n COUNTER) DOCUMENTS ({'_id': 1, 'n': 100}) ON ID CONFLICT DO NOTHING");
+            run(
+                    peer,
+                    "INSERT INTO COLLECTION c (n COUNTER) DOCUMENTS ({'_id': 1, 'n': 100}) ON ID CONFLICT DO NOTHING");
             run(peer, "UPDATE c APPLY n INCREMENT BY -4 WHERE _id = 1");
         }
         sync();
@@ -176,7 +178,8 @@ class HuskTest {
         other.store.advanceClock(1_000);
         run(other, "INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 100})");
         sync();
-        assertThat(run(here, "SELECT n FROM COLLECTION c (n COUNTER) WHERE _id = 1")).containsExactly("{\"n\":100}");
+        assertThat(run(here, "SELECT n FROM COLLECTION c (n COUNTER) WHERE _id = 1"))
+                .containsExactly("{\"n\":100}");
     }
 
     @Test
