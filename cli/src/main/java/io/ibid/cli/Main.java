@@ -7,9 +7,9 @@ import io.ibid.cli.admin.ConnectorsCommand;
 import io.ibid.cli.admin.DatabasesCommand;
 import io.ibid.cli.admin.DoctorCommand;
 import io.ibid.cli.admin.FeedsCommand;
+import io.ibid.cli.admin.HoldCommand;
 import io.ibid.cli.admin.KeysCommand;
 import io.ibid.cli.admin.LimitsCommand;
-import io.ibid.cli.admin.LoginsCommand;
 import io.ibid.cli.admin.PermissionsCommand;
 import io.ibid.cli.admin.ProvidersCommand;
 import io.ibid.cli.admin.RevocationsCommand;
@@ -88,7 +88,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
             SubscriptionsCommand.class,
             KeysCommand.class,
             PermissionsCommand.class,
-            LoginsCommand.class,
             RevocationsCommand.class,
             ProvidersCommand.class,
             AuthorityCommand.class,
@@ -100,6 +99,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             AuditCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
+            HoldCommand.class,
             UndoCommand.class,
             CheckCommand.class,
             ConvertCommand.class,

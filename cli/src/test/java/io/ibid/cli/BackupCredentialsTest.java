@@ -2,7 +2,9 @@ package io.ibid.cli;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.Nullable;
@@ -68,8 +72,20 @@ final class BackupCredentialsTest {
         database.close();
     }
 
-    /** Restores the backup into a new folder, and serves that folder. Returns the command's output. */
+    /** Restores the backup into a new folder, and serves and releases that folder. Returns the restore's output. */
     private String restore(String data, String... options) {
+        String printed = restoreHeld(data, options);
+        hold("release");
+        return printed;
+    }
+
+    private String hold(String... words) {
+        List<String> arguments = new ArrayList<>(List.of("hold", "--url", url(), "--api-key", operator));
+        arguments.addAll(List.of(words));
+        return ibid(arguments.toArray(String[]::new));
+    }
+
+    private String restoreHeld(String data, String... options) {
         server.close();
         database.close();
         List<String> arguments = new ArrayList<>(
@@ -181,7 +197,7 @@ final class BackupCredentialsTest {
             assertThat(backUp(operator)).contains(secrets);
             assertThat(backUp(admin)).contains("admins-path").doesNotContain(secrets);
 
-            assertThat(restore("second")).contains("the feed own of database demo resumes");
+            assertThat(restore("second")).contains("demo: holds the feed own");
             assertThat(backUp(admin)).contains("admins-path");
             restore("third");
             Wait.untilAsserted(() -> {
@@ -235,9 +251,7 @@ final class BackupCredentialsTest {
                 .contains(
                         "demo: restored the API key ann (admin",
                         "other: restored the API key ben",
-                        "generated operator key",
-                        "--void-credentials",
-                        "--hold-logins");
+                        "generated operator key");
         assertThat(List.of(status(admin), status(login), status(firstOperator))).containsOnly(200);
         assertThat(((PeerCredential) logIn().certified()).discoverySecret())
                 .isNotNull()
@@ -258,19 +272,69 @@ final class BackupCredentialsTest {
     }
 
     @Test
-    void a_restore_warns_of_lost_removals_and_holds_the_logins_of_each_database_on_request() throws Exception {
-        post(operator, "/api/v5/databases", "{'id':'other'}");
+    void a_restore_holds_the_earlier_keys_and_all_logins_until_their_release() throws Exception {
+        String admin = adminKey("", "ann");
+        String login = logIn().credential();
         backUp(operator);
 
-        assertThat(restore("held", "--hold-logins"))
-                .contains("removals may be lost", "ibid logins release --database other");
-        assertThat(ibid("status", "--url", url(), "--api-key", operator)).contains("are held", "ibid logins release");
-        assertThat(status(logIn().credential())).as("a login without sets").isEqualTo(200);
+        assertThat(restoreHeld("held")).contains("ibid hold release");
+        assertThat(send(admin, "DELETE", "/api/v5/auth/hold", null).body()).contains("ann is held");
+        assertThat(List.of(status(admin), status(login), status(adminKey("", "new"))))
+                .containsExactly(401, 503, 200);
+        assertThatThrownBy(this::logIn).hasMessageContaining("the server was restored");
+        assertThat(ibid("status", "--url", url(), "--api-key", operator)).contains("is held", "ibid hold release");
+        assertThat(hold("show")).contains("the API key ann", "every login").doesNotContain("the API key new");
 
-        assertThat(ibid("logins", "release", "--url", url(), "--api-key", operator))
-                .contains("serves all logins");
-        assertThat(ibid("logins", "show", "--database=other", "--url", url(), "--api-key", operator))
-                .contains("are held");
+        assertThat(hold("release")).contains("has released", "the API key ann");
+        assertThat(List.of(status(admin), status(login))).containsOnly(200);
+    }
+
+    @Test
+    void one_release_serves_all_databases_unless_it_names_one() throws Exception {
+        post(operator, "/api/v5/databases", "{'id':'other'}");
+        post(operator, "/api/v5/databases", "{'id':'third'}");
+        backUp(operator);
+        restoreHeld("held");
+
+        hold("release", "--database=other");
+        assertThat(hold("show")).contains("demo is held", "other holds nothing", "third is held");
+        hold("release");
+        assertThat(hold("show")).doesNotContain("is held");
+    }
+
+    @Test
+    void a_restored_feed_sends_nothing_until_its_release() throws Exception {
+        List<String> events = new CopyOnWriteArrayList<>();
+        HttpServer sink = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        sink.createContext("/", call -> {
+            try (call) {
+                events.add(new String(call.getRequestBody().readAllBytes(), ISO_8859_1));
+                call.sendResponseHeaders(204, -1);
+            }
+        });
+        sink.start();
+        try {
+            String address = "127.0.0.1:" + sink.getAddress().getPort();
+            createFeed(operator, "hook", "{'type':'webhook','url':'http://" + address + "/'}");
+            backUp(operator);
+            restoreHeld("held");
+            post(
+                    operator,
+                    "/api/v5/store/execute",
+                    "{'statement':'INSERT INTO unused DOCUMENTS (:d)','args':{'d':{'soup':1}}}");
+
+            Wait.untilAsserted(() -> assertThat(get("/api/v5/feeds/hook")).contains("ibid hold release"));
+            assertThat(events).isEmpty();
+            assertThat(hold("show")).contains("the feed hook", address);
+            assertThat(post(operator, "/api/v5/store/execute", "{'statement':'SELECT * FROM system:sync_diagnosis'}"))
+                    .contains("destinations_held");
+
+            assertThat(hold("release", "--only-destinations"))
+                    .containsSubsequence("has released", "the feed hook", "is held", "every login");
+            Wait.until(events::toString, received -> received.contains("soup"));
+        } finally {
+            sink.stop(0);
+        }
     }
 
     @Test

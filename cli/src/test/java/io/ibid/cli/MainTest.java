@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,8 +22,9 @@ class MainTest {
     private final StringWriter err = new StringWriter();
 
     static SortedSet<String> commands() {
-        TreeSet<String> names =
-                new TreeSet<>(Main.commandLine().getSubcommands().keySet());
+        TreeSet<String> names = Main.commandLine().getSubcommands().values().stream()
+                .map(CommandLine::getCommandName)
+                .collect(Collectors.toCollection(TreeSet::new));
         names.remove("help");
         return names;
     }
@@ -54,13 +56,13 @@ class MainTest {
                         "example",
                         "export",
                         "feeds",
+                        "hold",
                         "import",
                         "install",
                         "kafka",
                         "keygen",
                         "keys",
                         "limits",
-                        "logins",
                         "new",
                         "package",
                         "peer",

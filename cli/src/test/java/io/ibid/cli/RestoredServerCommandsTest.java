@@ -121,6 +121,7 @@ final class RestoredServerCommandsTest {
                     database,
                     new ServerOptions("127.0.0.1", port).operatorKey(API_KEY).developmentToken("token"));
             database.sync().start(List.of(), List.of());
+            ibid("hold", "release", "--url", url, "--api-key", API_KEY);
         }
 
         @Override

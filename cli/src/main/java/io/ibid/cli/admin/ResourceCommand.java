@@ -35,6 +35,11 @@ abstract class ResourceCommand implements Callable<Integer> {
         return 0;
     }
 
+    /** Returns a client of another database of the server, which the caller closes. */
+    final ApiClient connect(String database) {
+        return server.connect(database);
+    }
+
     /** Rejects the options that do not fit the action. */
     abstract void checkOptions();
 

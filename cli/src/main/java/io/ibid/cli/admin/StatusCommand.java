@@ -101,8 +101,8 @@ public final class StatusCommand implements Callable<Integer> {
             if (cluster != null) {
                 status.put("cluster", cluster);
             }
-            Value.Struct hold = api == null ? null : api.getIfAvailable(LoginsCommand.PATH);
-            if (hold != null && hold.get("isHeld").equals(Value.TRUE)) {
+            Value.Struct hold = api == null ? null : api.getIfAvailable(HoldCommand.PATH);
+            if (hold != null && HoldCommand.isHeld(hold)) {
                 status.put("loginHold", hold);
             }
             long diskBytes = database.diskBytes();
@@ -157,7 +157,7 @@ public final class StatusCommand implements Callable<Integer> {
             return;
         }
         if (status.get("loginHold") instanceof Value.Struct hold) {
-            out.println(LoginsCommand.describe(hold));
+            out.println(HoldCommand.describe(hold));
             out.println();
         }
         if (status.get("upstream") instanceof Value.Array links) {

@@ -95,6 +95,11 @@ public final class ApiClient implements AutoCloseable {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
+    /** Returns whether the routes lie below a path, such as one that names a database. */
+    public boolean hasPath() {
+        return !base.getPath().equals("/api/v5/");
+    }
+
     /** Returns the scheme, host and port. */
     public String origin() {
         return base.getScheme() + "://" + base.getAuthority();

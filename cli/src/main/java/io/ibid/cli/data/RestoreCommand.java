@@ -45,6 +45,8 @@ import picocli.CommandLine.TypeConversionException;
             "Verify a backup or an archive, and restore its databases into a data folder.",
             "No database appears before all have passed the integrity check, and none that exists is replaced. When devices"
                     + " reconnect, they send again what came after the backup.",
+            "Feeds and connectors are held until you run hold release. So are logins and API keys, unless you restore"
+                    + " the newest state of an archive.",
             "With --encryption-key the restored databases are encrypted, even if the backup is not."
         },
         footerHeading = "%nExamples:%n",
@@ -116,12 +118,6 @@ public final class RestoreCommand implements Callable<Integer> {
             description =
                     "Delete every API key and the generated operator key, and revoke every earlier login, so that nothing that was revoked after the backup works again.")
     private boolean voidsCredentials;
-
-    @Option(
-            names = "--hold-logins",
-            description =
-                    "Serve no login with sets until you have checked the memberships and run logins release, so that no removed member gets access again.")
-    private boolean holdsLogins;
 
     @Mixin
     private EncryptionOption encryption = new EncryptionOption();
@@ -254,16 +250,21 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private Restore.Amendment amendment() {
-        return new WithFeedNotes(new RestoredCredentials(
-                voidsCredentials, holdsLogins, Instant.now().truncatedTo(ChronoUnit.MILLIS)));
+        return new Holding(new RestoredCredentials(
+                voidsCredentials, mayLoseRevocations(), Instant.now().truncatedTo(ChronoUnit.MILLIS)));
     }
 
-    private record WithFeedNotes(Restore.Amendment credentials) implements Restore.Amendment {
+    /** Only the whole newest state of an archive's only branch has every revocation and removal. */
+    private boolean mayLoseRevocations() {
+        return file != null || until != null || commit != null || !branches.isEmpty() || acceptsPartial || salvage;
+    }
+
+    private record Holding(RestoredCredentials credentials) implements Restore.Amendment {
         @Override
         public List<String> apply(String databaseId, Path folder, DataCipher cipher, Checkpoint store)
                 throws IOException {
             List<String> notes = new ArrayList<>(credentials.apply(databaseId, folder, cipher, store));
-            notes.addAll(RestoredFeeds.notes(databaseId, store));
+            notes.addAll(RestoredFeeds.hold(databaseId, store, credentials.now()));
             return notes;
         }
 
@@ -309,15 +310,9 @@ public final class RestoreCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         notes.forEach(note -> out.println(Printable.lines(note)));
         restored.forEach(out::println);
-        out.println(
-                voidsCredentials
-                        ? "Settings and the CA are those of that time: rotate the CA again if it was rotated since"
-                        : "API keys, revocations, settings and the CA are those of that time: revoke again what was revoked since, or restore with --void-credentials");
-        out.println(
-                "Memberships are those of that time too, so later removals may be lost: if permissions have sets, repeat the removals"
-                        + (holdsLogins
-                                ? " before you release the logins"
-                                : " before devices connect, or restore with --hold-logins"));
+        if (mayLoseRevocations()) {
+            out.println("Settings and the CA are those of that time: rotate the CA again if it was rotated since");
+        }
     }
 
     private CommandFailure failure(String cause) {

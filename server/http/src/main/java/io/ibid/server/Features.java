@@ -19,9 +19,9 @@ import io.ibid.server.admin.ErasureHandler;
 import io.ibid.server.admin.Health;
 import io.ibid.server.admin.KeysHandler;
 import io.ibid.server.admin.LimitsHandler;
-import io.ibid.server.admin.LoginHoldHandler;
 import io.ibid.server.admin.ProvidersHandler;
 import io.ibid.server.admin.Readiness;
+import io.ibid.server.admin.RestoreHoldHandler;
 import io.ibid.server.admin.RevocationsHandler;
 import io.ibid.server.admin.SchemaHandler;
 import io.ibid.server.admin.SettingsHandler;
@@ -157,15 +157,16 @@ final class Features {
         if (cluster != null) {
             metrics.add(cluster);
         }
-        addKeys();
+        PerDatabase<ApiKeys> keys = addKeys();
         addDatabases();
         addData(databases.attach(database -> served.apply(database.open())));
         if (options.acceptsDevices()) {
             addSync();
         }
         SinkTypes sinks = new SinkTypes(options.sinkTypes());
-        addFeeds(sinks);
+        PerDatabase<Feeds> feeds = addFeeds(sinks);
         PerDatabase<Connectors> connectors = addConnectors();
+        addHold(new RestoreHoldHandler(databases, keys, feeds, connectors, audit));
         AuditHandler audits = new AuditHandler(audit, cluster == null ? target -> Map.of() : cluster::getFromOthers);
         addAdministration(audits);
         options.extraRoutes().forEach(routes::add);
@@ -177,7 +178,7 @@ final class Features {
         addUndo(connectors);
     }
 
-    private void addKeys() {
+    private PerDatabase<ApiKeys> addKeys() {
         PerDatabase<ApiKeys> keys = databases.attach(database -> {
             ApiKeys opened = new ApiKeys(database.open(), options.clock());
             metrics.addKeys(database, opened);
@@ -189,6 +190,7 @@ final class Features {
         routes.add(Route.database(GET, "/api/v5/keys", handler::list));
         routes.add(Route.database(POST, "/api/v5/keys", handler::create));
         routes.add(Route.database(DELETE, "/api/v5/keys/{name}", handler::revoke));
+        return keys;
     }
 
     private void addDatabases() {
@@ -281,16 +283,13 @@ final class Features {
         routes.add(Route.database(POST, "/api/v4|v5/auth/revocations", revocations::create));
         routes.add(Route.database(
                 GET, "/api/v5/auth/permissions", PermissionsReport.handler(credentials, options.clock())));
-        LoginHoldHandler hold = new LoginHoldHandler(credentials, audit);
-        routes.add(Route.database(GET, "/api/v5/auth/hold", hold::show));
-        routes.add(Route.database(DELETE, "/api/v5/auth/hold", hold::release));
         ProvidersHandler handler = new ProvidersHandler(providers, credentials, audit);
         routes.add(Route.database(GET, "/api/v5/auth/providers", handler::list));
         routes.add(Route.database(POST, "/api/v5/auth/providers", handler::set));
         routes.add(Route.database(DELETE, "/api/v5/auth/providers/{name}", handler::delete));
     }
 
-    private void addFeeds(SinkTypes sinks) {
+    private PerDatabase<Feeds> addFeeds(SinkTypes sinks) {
         PerDatabase<Feeds> feeds = databases.attach(database ->
                 new Feeds(database.open(), sinks, () -> FeedHosts.of(database.configuration()), metrics.registry()));
         FeedsHandler handler = new FeedsHandler(feeds, sinks, audit, options.clock());
@@ -302,6 +301,7 @@ final class Features {
         routes.add(Route.database(POST, "/api/v5/feeds/{name}/skip", handler::skip));
         routes.add(Route.database(GET, "/api/v5/feed-hosts", FeedsHandler::showHosts));
         routes.add(Route.database(POST, "/api/v5/feed-hosts", handler::setHosts));
+        return feeds;
     }
 
     private PerDatabase<Connectors> addConnectors() {
@@ -329,6 +329,11 @@ final class Features {
         routes.add(Route.database(POST, "/api/v5/connectors/{name}/retry", unapplied::retry));
         routes.add(Route.database(POST, "/api/v5/connectors/{name}/give-up", unapplied::giveUp));
         return connectors;
+    }
+
+    private void addHold(RestoreHoldHandler hold) {
+        routes.add(Route.database(GET, "/api/v5/auth/hold", hold::show));
+        routes.add(Route.database(DELETE, "/api/v5/auth/hold", hold::release));
     }
 
     private void addAdministration(AuditHandler audits) {

@@ -191,6 +191,7 @@ class CellTest {
         restore("centre");
 
         centre = rig.centre();
+        release(centre);
         centre.await(photo);
         centre.awaitCount("members", 0);
         centre.run("INSERT INTO menu DOCUMENTS ({'_id': 'tea'})");
@@ -218,6 +219,7 @@ class CellTest {
         restore("north");
 
         cell = rig.cell("north");
+        release(cell);
         cell.awaitCount("orders", 3);
         cell.awaitCount("menu", 1);
         cell.awaitDelivery();
@@ -278,6 +280,11 @@ class CellTest {
                         "--api-key",
                         CellRig.KEY,
                         folder.resolve("backup").toString()))
+                .endsWith("exit 0");
+    }
+
+    private static void release(CellPeer server) {
+        assertThat(ibid("hold", "release", "--url", server.url(), "--api-key", CellRig.KEY))
                 .endsWith("exit 0");
     }
 

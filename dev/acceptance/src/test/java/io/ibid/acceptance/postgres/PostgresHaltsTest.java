@@ -1,6 +1,7 @@
 package io.ibid.acceptance.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.acceptance.mesh.Fixture;
 import io.ibid.acceptance.mesh.Fixture.Member;
@@ -404,9 +405,35 @@ class PostgresHaltsTest {
         assertBothWaysWork();
     }
 
+    @Test
+    void a_restored_copy_leaves_the_connector_of_the_original_alone() {
+        connect();
+        String backup = folder.resolve("monday.backup").toString();
+        shop.administer("backup", backup);
+        Shop.ibid(Stream.of("restore", backup, "--data=" + folder.resolve("copy")));
+        String copy = serve("copy").getFirst();
+
+        assertThat(administer(copy, "hold", "show")).contains("the connector " + shop.name, "postgres");
+        administer(copy, "connectors", "resync", shop.name, "--keep=ibid");
+        shop.waiting()
+                .untilValue(
+                        () -> administer(copy, "connectors", "show", shop.name),
+                        shown -> shown.contains("ibid hold release"));
+        assertThatThrownBy(() -> administer(copy, "connectors", "delete", shop.name))
+                .hasMessageContaining("it is held since a restore");
+        administer(copy, "connectors", "delete", shop.name, "--force");
+
+        assertBothWaysWork();
+    }
+
+    private static String administer(String url, String... words) {
+        return Shop.ibid(Stream.concat(Stream.of(words), Stream.of("--url=" + url, "--api-key=" + Fixture.KEY)));
+    }
+
     private void restore(String backup) {
         Shop.ibid(Stream.of("restore", backup, "--data=" + folder.resolve("restored")));
         shop.useServers(serve("restored"));
+        shop.administer("hold", "release");
         shop.awaitHalt();
     }
 

@@ -98,6 +98,7 @@ class BadDayTest {
         assertThat(insert("other", neighbour)).isEqualTo(200);
         run("restore", backup, "--data", folder.resolve("restored").toString(), "--void-credentials");
         killAndServe("restored");
+        run("hold", "release", "--url", server.url().toString(), "--api-key", OPERATOR);
 
         awaitOrder("after the backup");
         assertThat(orders()).doesNotContain("evicted");

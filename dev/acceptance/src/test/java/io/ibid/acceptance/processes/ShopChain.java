@@ -162,6 +162,7 @@ final class ShopChain implements AutoCloseable {
         Files.move(serverData(), Files.createTempDirectory(folder, "lost-").resolve("server"));
         run("restore", backup.toString(), "--data", serverData().toString());
         startServer();
+        administer("hold", "release");
     }
 
     /** The warnings and errors of all processes so far, each after the name of its device. */

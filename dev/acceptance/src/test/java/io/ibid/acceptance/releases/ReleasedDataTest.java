@@ -99,6 +99,7 @@ class ReleasedDataTest {
         assertThat(StoreKind.of(fixture.resolve("restored/demo"))).isEqualTo(StoreKind.SORTED_FILES);
         assertThat(StoreKind.of(fixture.resolve("restored/shop"))).isEqualTo(StoreKind.ROCKSDB);
         try (Child server = serve("restored")) {
+            release(server);
             assertWhole(server);
         }
     }
@@ -109,6 +110,7 @@ class ReleasedDataTest {
         unpack(release, "single");
         ibid("restore", fixture.resolve("all.backup"), "--data", fixture.resolve("restored"));
         try (Child server = serve("restored")) {
+            release(server);
             assertWhole(server);
             awaitRequeryOfACopy();
         }
@@ -157,6 +159,11 @@ class ReleasedDataTest {
     private void assertIntact(String data) {
         ibid("check", "--data", fixture.resolve(data), "--database", "demo");
         ibid("check", "--data", fixture.resolve(data), "--database", "shop");
+    }
+
+    private void release(Child server) throws IOException {
+        String key = Files.readString(fixture.resolve("operator.key")).strip();
+        ibid("hold", "release", "--url", server.url(), "--api-key", key);
     }
 
     private void assertWhole(Child server) throws Exception {

@@ -11,7 +11,15 @@ public final class LoginHeldException extends IbidException {
 
     private static final long serialVersionUID = 1L;
 
-    public LoginHeldException() {
-        super(ErrorCode.AUTHENTICATION_FAILED, REASON);
+    private LoginHeldException(String message) {
+        super(ErrorCode.AUTHENTICATION_FAILED, message);
+    }
+
+    public static LoginHeldException ofLoginsWithSets() {
+        return new LoginHeldException(REASON);
+    }
+
+    public static LoginHeldException ofAllLogins() {
+        return new LoginHeldException(REASON + ", and all other logins until the operator has checked the revocations");
     }
 }

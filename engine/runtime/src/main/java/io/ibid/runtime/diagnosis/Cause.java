@@ -18,7 +18,8 @@ public enum Cause {
             "Turn on discovery with --lan or --bluetooth, or name a peer or a server with --connect; in the SDK, use DittoTransportConfig."),
     WRONG_CLOCK("Correct the clock that is wrong."),
     LOGINS_HELD(
-            "On the server, repeat the removals of memberships that the restore has lost, and then run ibid logins release."),
+            "On the server, repeat the revocations and removals that the restore has lost, and then run ibid hold release."),
+    DESTINATIONS_HELD("If this server replaces the one that it was restored from, run ibid hold release."),
     LOGIN_EXPIRED("Let the device log in again. To stay offline for longer, it needs a login with a longer lifetime."),
     LOGIN_REVOKED("Let the device log in again with a new token, if its user should still have access."),
     LOGIN_REJECTED(

@@ -10,6 +10,7 @@ import io.ibid.core.store.LocalState;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.BlockingLocalState;
+import io.ibid.server.backup.RestoreHold;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Rejection;
 import io.ibid.server.routing.Principal;
@@ -49,6 +50,7 @@ public final class ApiKeys implements AutoCloseable {
     private static final String PRINCIPAL_PREFIX = "key:";
 
     private final BlockingLocalState state;
+    private final RestoreHold hold;
     private final boolean isReplicated;
     private final InstantSource clock;
     private final SecureRandom random = new SecureRandom();
@@ -100,6 +102,7 @@ public final class ApiKeys implements AutoCloseable {
 
     public ApiKeys(OpenDatabase database, InstantSource clock) {
         this.state = database.localState();
+        this.hold = new RestoreHold(database);
         this.isReplicated = database.options().leadership() != null;
         this.clock = clock;
         for (Value stored : state.list(NAMESPACE).values()) {
@@ -272,7 +275,7 @@ public final class ApiKeys implements AutoCloseable {
     /**
      * Returns the principal of a key, or null if the string is not a key of this database.
      *
-     * @throws Rejection 401 if the key has expired
+     * @throws Rejection 401 if the key has expired, or is held since a restore
      */
     public @Nullable Principal verify(String secret) {
         // The time of this lookup depends only on the hash, which reveals nothing about a key.
@@ -284,6 +287,12 @@ public final class ApiKeys implements AutoCloseable {
         Instant now = clock.instant();
         if (key.isExpiredAt(now)) {
             throw Failure.unauthorized("the API key " + key.name() + " expired at " + key.expiresAt())
+                    .rejection();
+        }
+        if (hold.holdsKey(key.hash())) {
+            throw Failure.unauthorized("the API key " + key.name() + " is held, because the server was restored and may"
+                            + " have lost its revocation; the operator must check the keys, and run "
+                            + RestoreHold.RELEASE)
                     .rejection();
         }
         recordUse(entry, now.truncatedTo(ChronoUnit.SECONDS));

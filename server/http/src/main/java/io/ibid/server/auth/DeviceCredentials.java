@@ -30,6 +30,7 @@ import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.version.Release;
 import io.ibid.server.auth.DeviceTokens.Token;
 import io.ibid.server.auth.KnownLogin.Origin;
+import io.ibid.server.backup.RestoreHold;
 import io.ibid.server.http.Failure;
 import io.ibid.server.routing.Principal;
 import io.ibid.server.routing.Role;
@@ -71,7 +72,7 @@ public final class DeviceCredentials {
     private final Supplier<Collection<String>> releases;
     private final DeviceTokens tokens;
     private final Memberships memberships;
-    private final LoginHold hold;
+    private final RestoreHold hold;
     /** Null unless the database is a server. */
     private final @Nullable KeyRotation rotation;
 
@@ -111,7 +112,7 @@ public final class DeviceCredentials {
         this.releases = releases;
         this.tokens = new DeviceTokens(database.databaseId(), database.deviceKeys());
         this.memberships = new Memberships(database, clock);
-        this.hold = new LoginHold(database);
+        this.hold = new RestoreHold(database);
         this.configuration = Configuration.of(providers, database);
         this.rotation =
                 database.options().server() ? new KeyRotation(database, tokens, providers.requiresCredentials()) : null;
@@ -315,9 +316,7 @@ public final class DeviceCredentials {
     private Value.Struct.Builder issue(
             Token login, @Nullable PermissionsTemplate template, int generation, Wanted wanted) throws LoginException {
         try {
-            if (template != null) {
-                hold.requireReleased();
-            }
+            hold.requireLoginReleased(template != null);
             long evaluatedAtMs = clock.millis();
             FilledSets sets = template == null ? null : memberships.issue(template, login.grant());
             Grant grant = sets == null ? login.grant() : login.grant().withPermissions(sets.permissions());
@@ -450,9 +449,7 @@ public final class DeviceCredentials {
             }
             Token token = requireValid(shown, device);
             SetsClaim sets = token.sets();
-            if (sets != null) {
-                hold.requireReleased();
-            }
+            hold.requireLoginReleased(sets != null);
             admitted = sets == null
                     ? token.grant().permissions()
                     : signed.present().get();
@@ -490,6 +487,10 @@ public final class DeviceCredentials {
     private final class SharedSets implements Membership.Lookup {
         @Override
         public @Nullable Membership find(PeerKey device, Grant grant, byte[] credential) {
+            if (!grant.isServer()) {
+                // The peer port shows no token to a verifier, so only this call sees its sessions.
+                hold.requireLoginReleased(/* hasSets= */ false);
+            }
             return membershipOf(device, grant, credential);
         }
 
@@ -532,18 +533,14 @@ public final class DeviceCredentials {
         }
         Grant grant = token.grant();
         PermissionsTemplate template = token.template();
-        TokenSets sets = template == null ? null : setsOfRequest(template, grant);
-        Permissions permissions = sets == null ? grant.permissions() : sets.permissions();
-        return new Principal("user:" + grant.userId(), Role.WRITE, permissions, validity(token), sets);
-    }
-
-    private TokenSets setsOfRequest(PermissionsTemplate template, Grant grant) {
         try {
-            hold.requireReleased();
+            hold.requireLoginReleased(template != null);
         } catch (LoginHeldException held) {
             throw TokenSets.unavailable(held.getMessage()).rejection();
         }
-        return new TokenSets(database, memberships, template, grant);
+        TokenSets sets = template == null ? null : new TokenSets(database, memberships, template, grant);
+        Permissions permissions = sets == null ? grant.permissions() : sets.permissions();
+        return new Principal("user:" + grant.userId(), Role.WRITE, permissions, validity(token), sets);
     }
 
     /**
@@ -618,7 +615,7 @@ public final class DeviceCredentials {
         return rotation;
     }
 
-    public LoginHold hold() {
+    RestoreHold hold() {
         return hold;
     }
 

@@ -14,6 +14,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.diagnosis.Cause;
 import io.ibid.runtime.diagnosis.Finding;
 import io.ibid.server.auth.DeviceTokens.Token;
+import io.ibid.server.backup.RestoreHold;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -41,7 +42,7 @@ final class PermissionsDiagnosis {
     private final OpenDatabase database;
     private final KnownLogins known;
     private final Memberships memberships;
-    private final LoginHold hold;
+    private final RestoreHold hold;
     private final Predicate<Token> isValid;
 
     /** Guards {@link #runs}, and keeps the ranks of the logins from changing while a run sorts them. */
@@ -53,7 +54,7 @@ final class PermissionsDiagnosis {
             OpenDatabase database,
             KnownLogins known,
             Memberships memberships,
-            LoginHold hold,
+            RestoreHold hold,
             Predicate<Token> isValid) {
         this.database = database;
         this.known = known;

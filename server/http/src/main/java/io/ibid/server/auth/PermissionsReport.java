@@ -18,6 +18,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.server.auth.LoginReport.State;
 import io.ibid.server.auth.LoginReport.Status;
+import io.ibid.server.backup.RestoreHold;
 import io.ibid.server.database.PerDatabase;
 import io.ibid.server.routing.Route;
 import java.time.Instant;
@@ -101,9 +102,8 @@ public final class PermissionsReport {
             issuers().forEach(this::addPossibleLogin);
             warnOfRevocation();
         }
-        if (credentials.hold().since() != null) {
-            warn("logins with sets are held, and get these rights only after "
-                    + LoginHold.command(database.databaseId()));
+        if (credentials.hold().logins() != RestoreHold.HeldLogins.NONE) {
+            warn("logins are held since a restore, and get these rights only after " + RestoreHold.RELEASE);
         }
         List<Value> logins = new ArrayList<>();
         devicesByLogin.forEach((login, devices) -> logins.add(login.with("devices", new Value.Array(devices))));

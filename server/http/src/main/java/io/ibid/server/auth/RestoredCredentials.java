@@ -10,6 +10,7 @@ import io.ibid.peer.transport.tls.Authorities;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.server.backup.Restore;
+import io.ibid.server.backup.RestoreHold;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,12 +21,12 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * Lists the credentials that a restore brings back, and voids them on request.
+ * Lists the credentials that a restore brings back, and holds or voids them.
  *
  * @param voids whether to delete every API key, and to revoke every login up to now
- * @param holdsLogins whether to begin a {@link LoginHold}
+ * @param holds whether the restore may have lost revocations, so that it must begin a {@link RestoreHold} of access
  */
-public record RestoredCredentials(boolean voids, boolean holdsLogins, Instant now) implements Restore.Amendment {
+public record RestoredCredentials(boolean voids, boolean holds, Instant now) implements Restore.Amendment {
     private static final String REVOCATION_CHECK = Catalogue.PEER_CERTIFICATE_REVOCATION_CHECK_ENABLED.name();
 
     @Override
@@ -39,11 +40,15 @@ public record RestoredCredentials(boolean voids, boolean holdsLogins, Instant no
                 operatorKey.delete();
             }
         }
-        store.localState(ApiKeys.NAMESPACE).values().forEach(key -> notes.add(verb + describe(IssuedKey.decode(key))));
+        List<IssuedKey> keys = store.localState(ApiKeys.NAMESPACE).values().stream()
+                .map(IssuedKey::decode)
+                .toList();
+        keys.forEach(key -> notes.add(verb + describe(key)));
+        // A database without a CA is a peer's, which has issued no certificate.
+        boolean hasLogins = Files.exists(folder.resolve(CertificateAuthority.FILE));
         if (voids) {
             store.replaceLocalState(ApiKeys.NAMESPACE, Map.of());
-            // A database without a CA is a peer's, which has issued no certificate.
-            if (Files.exists(folder.resolve(CertificateAuthority.FILE))) {
+            if (hasLogins) {
                 revokeLogins(databaseId, folder, cipher, store);
                 notes.add("revoked every login up to " + now);
                 if (resetRevocationCheck(store)) {
@@ -51,9 +56,13 @@ public record RestoredCredentials(boolean voids, boolean holdsLogins, Instant no
                 }
             }
         }
-        if (holdsLogins) {
-            LoginHold.begin(store, now);
-            notes.add("logins with sets are held until you run " + LoginHold.command(databaseId));
+        List<String> heldKeys =
+                voids ? List.of() : keys.stream().map(IssuedKey::hash).toList();
+        if (holds && (hasLogins || !heldKeys.isEmpty())) {
+            RestoreHold.holdAccess(store, now, heldKeys);
+            notes.add(
+                    "holds its logins and restored API keys. Repeat the later revocations and removals of memberships,"
+                            + " and then run " + RestoreHold.RELEASE);
         }
         return notes;
     }
@@ -94,6 +103,6 @@ public record RestoredCredentials(boolean voids, boolean holdsLogins, Instant no
 
     @Override
     public String name() {
-        return (voids ? " without credentials" : "") + (holdsLogins ? " with held logins" : "");
+        return (voids ? " without credentials" : "") + (holds ? " with held access" : "");
     }
 }

@@ -5,6 +5,7 @@ import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.server.backup.RestoreHold;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Fields;
 import io.ibid.server.routing.Role;
@@ -47,6 +48,7 @@ public final class Connectors implements AutoCloseable {
     }
 
     private final OpenDatabase database;
+    private final RestoreHold hold;
     private final Supplier<FeedHosts> allowedHosts;
     private final Supplier<@Nullable ConnectorType> types;
     private final NavigableMap<String, Running> byName = new ConcurrentSkipListMap<>();
@@ -69,6 +71,7 @@ public final class Connectors implements AutoCloseable {
             OpenDatabase database, Supplier<FeedHosts> allowedHosts, Supplier<@Nullable ConnectorType> types) {
         this.types = types;
         this.database = database;
+        this.hold = new RestoreHold(database);
         this.allowedHosts = allowedHosts;
         database.feeds().feeds().definitions().forEach((feed, definition) -> {
             if (definition.source().isOfConnector()) {
@@ -97,6 +100,7 @@ public final class Connectors implements AutoCloseable {
     }
 
     private void requireAllowed(ConnectorType type, Value.Struct configuration) {
+        hold.requireDestinationsReleased();
         SinkSecrets.requireComplete(configuration, Value.Struct.EMPTY);
         FeedHosts allowed = allowedHosts.get();
         String objection = allowed.allowsAll() ? null : allowed.objection(type.hosts(new Fields(configuration)));
@@ -112,6 +116,29 @@ public final class Connectors implements AutoCloseable {
 
     public List<ConnectorStatus> list() {
         return byName.values().stream().map(this::status).toList();
+    }
+
+    /** Returns the name and the address of each connector, without secrets. */
+    public List<Value> destinations() {
+        return list().stream()
+                .<Value>map(connector -> Value.Struct.EMPTY
+                        .with("name", Value.of(connector.name()))
+                        .with(
+                                "destination",
+                                Value.Struct.EMPTY.with(
+                                        "postgres", connector.settings().get("postgres"))))
+                .toList();
+    }
+
+    /** Starts each connector again, which ends its backoff. */
+    public void retryNow() throws InterruptedException {
+        change(() -> {
+            for (Running running : byName.values()) {
+                stop(running);
+                start(running);
+            }
+            return true;
+        });
     }
 
     public ConnectorStatus show(String name) {
@@ -268,6 +295,18 @@ public final class Connectors implements AutoCloseable {
     }
 
     private void releaseSlot(Running running, boolean force) {
+        if (hold.destinationsHeldSince() != null) {
+            if (!force) {
+                throw Fields.invalid("it is held since a restore, and the original server may still use its slot. If"
+                        + " this server replaces that one, run " + RestoreHold.RELEASE + " first. On a copy, add"
+                        + " --force, which leaves PostgreSQL alone");
+            }
+            LOG.warn(
+                    "The held connector {} of database {} is deleted, and its replication slot stays",
+                    running.name,
+                    database.databaseId());
+            return;
+        }
         try {
             running.connector.releaseSlot();
         } catch (IbidException e) {

@@ -15,6 +15,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.platform.DaemonThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.feed.FeedStore;
+import io.ibid.server.backup.RestoreHold;
 import io.ibid.server.http.Fields;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,9 +56,10 @@ final class Delivery {
     private final FeedDefinition definition;
     private final SinkTypes types;
     private final Supplier<FeedHosts> allowedHosts;
+    private final RestoreHold hold;
     private final DaemonThread thread;
 
-    /** A skip releases a permit, which ends the current backoff. */
+    /** A skip or a retry releases a permit, which ends the current backoff. */
     private final Semaphore skips = new Semaphore(0);
 
     private final AtomicLong reportedDrops;
@@ -97,6 +99,7 @@ final class Delivery {
         this.allowedHosts = allowedHosts;
         this.database = database;
         this.store = database.feeds();
+        this.hold = new RestoreHold(database);
         this.feed = feed;
         this.definition = definition;
         this.types = types;
@@ -157,6 +160,12 @@ final class Delivery {
         skipped = event.sequence();
     }
 
+    /** Forgets the failure, whose cause is removed, and ends its backoff. Any thread may call this. */
+    void retryNow() {
+        problem = null;
+        skips.release();
+    }
+
     private void run() {
         Throwable failure = null;
         try {
@@ -195,6 +204,7 @@ final class Delivery {
         followSchema();
         reportDrops(outbox());
         storePosition();
+        hold.requireDestinationsReleased();
         SinkSecrets.requireComplete(definition.sink(), Value.Struct.EMPTY);
         requireAllowedHosts(null);
         FeedSource source = new FeedSource(database.peerKey(), definition.name());

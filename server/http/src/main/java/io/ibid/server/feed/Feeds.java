@@ -50,6 +50,21 @@ public final class Feeds implements AutoCloseable {
         return byName.values().stream().map(Running::delivery).toList();
     }
 
+    /** Returns the name and the sink of each feed, without secrets. */
+    public List<Value> destinations() {
+        return list().stream()
+                .map(Delivery::definition)
+                .<Value>map(feed -> Value.Struct.EMPTY
+                        .with("name", Value.of(feed.name()))
+                        .with("destination", types.describe(feed.sink())))
+                .toList();
+    }
+
+    /** Ends the backoff of each failing feed. */
+    public void retryNow() {
+        list().forEach(Delivery::retryNow);
+    }
+
     /**
      * Returns a feed's delivery.
      *

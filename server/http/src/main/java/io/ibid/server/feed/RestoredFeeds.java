@@ -2,25 +2,31 @@ package io.ibid.server.feed;
 
 import io.ibid.core.store.Checkpoint;
 import io.ibid.core.store.image.FeedDefinition;
+import io.ibid.server.backup.RestoreHold;
+import java.time.Instant;
 import java.util.List;
 
-/** Names the feeds and connectors that a restore brings back, because they act on systems that were not restored. */
+/** Holds the feeds and connectors that a restore brings back, because they act on systems that were not restored. */
 public final class RestoredFeeds {
     private RestoredFeeds() {}
 
-    /** Returns a note for each of them. */
-    public static List<String> notes(String databaseId, Checkpoint store) {
-        return store.feeds().stream().map(feed -> note(databaseId, feed)).toList();
+    /** Begins the hold if there are any, and returns a note for each of them. */
+    public static List<String> hold(String databaseId, Checkpoint store, Instant now) {
+        List<String> notes =
+                store.feeds().stream().map(feed -> note(databaseId, feed)).toList();
+        if (!notes.isEmpty()) {
+            RestoreHold.holdDestinations(store, now);
+        }
+        return notes;
     }
 
     private static String note(String databaseId, FeedDefinition feed) {
         if (!feed.source().isOfConnector()) {
-            return "the feed " + feed.name() + " of database " + databaseId
-                    + " resumes when this folder is served. If the folder is a test copy, keep it from reaching the sink";
+            return "holds the feed " + feed.name() + " until you run " + RestoreHold.RELEASE;
         }
         String name = feed.name().substring(Connectors.PREFIX.length());
-        return "the connector " + name
-                + " halts until you resync it. Once this folder has replaced the old server, run: ibid connectors resync "
-                + name + " --keep postgres --database " + databaseId;
+        return "holds the connector " + name + " until you run " + RestoreHold.RELEASE
+                + ". It then halts until you run ibid connectors resync " + name + " --keep postgres --database "
+                + databaseId;
     }
 }

@@ -612,20 +612,23 @@ paths:
     get:
       operationId: showLoginHold
       tags: [devices]
-      summary: Show whether logins with sets are held after a restore
-      x-manual: operations/backup.md#repeat-the-removals-of-members
+      summary: Show the feeds, connectors, keys and logins that are held after a restore
+      x-manual: operations/backup.md#3-start-and-check-the-server
       x-role: admin
       responses:
-        '200': {description: The state., content: &loginHold {application/json: {schema: {$ref: '#/components/schemas/LoginHold'}}}}
+        '200': {description: What a release brings back., content: &restoreHold {application/json: {schema: {$ref: '#/components/schemas/LoginHold'}}}}
         <<: *errors
     delete:
       operationId: releaseLogins
       tags: [devices]
-      summary: Serve the held logins again
-      x-manual: operations/backup.md#repeat-the-removals-of-members
+      summary: Release what is held after a restore
+      x-manual: operations/backup.md#3-start-and-check-the-server
       x-role: admin
+      parameters:
+        - {name: only, in: query, description: Releases only the feeds and connectors., schema: {type: string, enum: [destinations]}}
       responses:
-        '200': {description: No login is held., content: *loginHold}
+        '200': {description: What is still held., content: *restoreHold}
+        '400': {$ref: '#/components/responses/Invalid'}
         <<: *errors
 
   /api/v5/auth/revocations:
@@ -2013,7 +2016,17 @@ components:
     LoginHold:
       type: object
       required: [isHeld]
-      properties: {isHeld: {type: boolean}, since: *time}
+      properties:
+        database: {type: string}
+        isHeld: {type: boolean}
+        since: *time
+        logins: {type: string, enum: [none, withSets, all]}
+        memberships: {type: array, items: {type: string}, description: The collections that the sets of the held logins read.}
+        keys: {type: array, items: {type: string}, description: The names of the held API keys.}
+        feeds: &heldDestinations
+          type: array
+          items: {type: object, properties: {name: {type: string}, destination: {type: object, additionalProperties: true}}}
+        connectors: *heldDestinations
     Verdict:
       type: object
       required: [isAllowed, reason]

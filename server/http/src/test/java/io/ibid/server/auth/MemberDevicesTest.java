@@ -14,6 +14,10 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.server.Events;
 import io.ibid.server.RealServer;
 import io.ibid.server.backup.BackupFile;
@@ -28,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
@@ -260,15 +265,19 @@ final class MemberDevicesTest {
     }
 
     @Test
-    void a_restored_server_holds_the_logins_with_sets_until_their_release() throws Exception {
+    void a_folder_that_0_6_0_has_restored_holds_the_logins_with_sets_until_their_release() throws Exception {
         TestDevice other = new TestDevice();
         String token = other.jwt(server, "shops", "ann");
-        restoreWithHold();
+        restore((databaseId, restored, cipher, store) -> {
+            // What restore --hold-logins has written.
+            store.replaceLocalState("logins", Map.of("hold", Value.of("2026-03-02T09:30:00Z")));
+            return List.of();
+        });
         try (LogLines log = new LogLines("io.ibid")) {
             restartServer("restored");
             rows(server, share("b", "ann"));
             rows(device, "UPDATE jobs SET note = 'done'");
-            log.await("ibid logins release", 1);
+            log.await("ibid hold release", 1);
             log.await("holds logins with sets", 1);
         }
         for (HttpResponse<String> response : List.of(
@@ -297,7 +306,28 @@ final class MemberDevicesTest {
         assertThat(other.exchange(server, token).statusCode()).isEqualTo(200);
     }
 
-    private void restoreWithHold() throws Exception {
+    @Test
+    void a_restored_server_holds_a_certificate_at_its_peer_port() throws Exception {
+        device.sync.stop();
+        webhook.permissions = "{\"read\": {\"everything\": true}, \"write\": {\"everything\": true}}";
+        try (OpenDatabase till = OpenDatabase.open(DatabaseOptions.peer(null, "demo"));
+                LogLines log = new LogLines("io.ibid")) {
+            till.sync().logins().login(ServerAddress.parse(ShopFixture.url(server)), "shops", "ben");
+            till.execute("INSERT INTO notes DOCUMENTS ({'_id': 1})", Value.Struct.EMPTY, ExecuteOptions.STANDARD)
+                    .close();
+            restore(new RestoredCredentials(/* voids= */ false, /* holds= */ true, Instant.now()));
+            restartServer("restored");
+
+            till.sync().start(List.of(), server.database.sync().listening());
+            log.await("all other logins", 1);
+            assertThat(rows(server, "SELECT * FROM notes")).isEmpty();
+
+            server.call("DELETE", "/api/v5/auth/hold", null);
+            Wait.until(() -> !rows(server, "SELECT * FROM notes").isEmpty());
+        }
+    }
+
+    private void restore(Restore.Amendment amendment) throws Exception {
         Path file = folder.resolve("backup");
         server.client.send(
                 HttpRequest.newBuilder(server.uri("/api/v5/backup"))
@@ -305,11 +335,7 @@ final class MemberDevicesTest {
                         .build(),
                 HttpResponse.BodyHandlers.ofFile(file));
         try (BackupFile backup = BackupFile.open(file, null)) {
-            Restore.run(
-                    backup,
-                    folder.resolve("restored"),
-                    Restore.OnDamage.REFUSE,
-                    new RestoredCredentials(/* voids= */ false, /* holdsLogins= */ true, Instant.now()));
+            Restore.run(backup, folder.resolve("restored"), Restore.OnDamage.REFUSE, amendment);
         }
     }
 

@@ -11,6 +11,7 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Value;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,11 @@ public final class FirstArrivalTable {
     /** Returns whether the sets of any device's login have read the collection. */
     public static boolean isReadBySets(Image image, String collection) {
         return LocalStateTable.get(image.snapshot(), TRACKED, collection) != null;
+    }
+
+    /** Returns the collections that the sets of any device's login have read, ordered by name. */
+    public static Set<String> collectionsReadBySets(Image image) {
+        return LocalStateTable.list(image.snapshot(), TRACKED).keySet();
     }
 
     public static FieldArrivals arrivalsOf(Image image, Record record) {

@@ -7,6 +7,7 @@ import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.LinkProfile;
+import io.ibid.core.env.LoginHeldException;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
@@ -562,6 +563,8 @@ public final class Session implements Link.Handler, SessionContext {
     private @Nullable Membership membershipOf(RemotePeer peer, byte[] credential) {
         try {
             return owner.memberships().find(peer.peerKey(), peer.grant(), credential);
+        } catch (LoginHeldException held) {
+            throw new ProtocolException(FaultCode.BUSY, String.valueOf(held.getMessage()));
         } catch (IbidException rejected) {
             throw new ProtocolException(FaultCode.AUTH, String.valueOf(rejected.getMessage()));
         }
