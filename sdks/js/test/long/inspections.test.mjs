@@ -212,15 +212,22 @@ test('examples/inspections follows its README in two browsers', { skip: browsers
   await t.test('only its author sees refused work, and can send it to the office', async () => {
     await reassign('bob');
     await awaitPhoto(tablet, '.notes');
+    await tick(tablet, 5);
+    await awaitItems(office, '✓ pipe', '✓ gas valve', 'pump', 'flue', '✓ meter', 'seal');
+    await awaitTexts(tablet, '[role=status]', 'Online');
     await addNoteOffline(tablet, 'The pipe is rusty');
     await tick(tablet, 3);
     await fill(tablet, 'Add item', 'vent');
-    await awaitItems(tablet, '✓ pipe', '✓ gas valve', '✓ pump', 'flue', 'meter', 'seal', 'vent');
+    await awaitItems(tablet, '✓ pipe', '✓ gas valve', '✓ pump', 'flue', '✓ meter', 'seal', 'vent');
+    await moveUp(tablet, 'seal');
+    await awaitItems(tablet, '✓ pipe', '✓ gas valve', '✓ pump', 'flue', 'seal', '✓ meter', 'vent');
+    await press(tablet, '[aria-label="Remove flue"]');
     await reassign('sam');
     await reassign('acme/south');
     await toggleSync(tablet);
     await awaitPhoto(tablet, 'aside');
-    await awaitEdits(tablet, 'an item (ticked)', 'vent');
+    await awaitEdits(tablet, 'an item (ticked)', 'an item (moved)', 'an item (removed)', 'vent');
+    assert.equal((await tablet.page.$$('.edit')).length, 4);
 
     await changeUser(tablet, 'eve');
     await awaitTexts(tablet, 'h2, .note, main > details button', 'Add job');
@@ -230,7 +237,7 @@ test('examples/inspections follows its README in two browsers', { skip: browsers
     await awaitPhoto(office, '.inbox');
     await awaitTexts(tablet, 'aside h3', 'Not delivered to checklists');
     await fill(tablet, 'Send to the office');
-    await awaitEdits(office, 'pump (ticked)', 'vent');
+    await awaitEdits(office, 'pump (ticked)', 'seal (moved)', 'flue (removed)', 'vent');
     await awaitTexts(tablet, 'aside, [role=status]', 'Online');
   });
 
