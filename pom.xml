@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.ibid</groupId>
   <artifactId>ibid</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Ibid</name>
   <description>An offline-first document database that syncs peer to peer and with a server</description>

@@ -27,7 +27,7 @@ spec:
       securityContext: {runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001, fsGroupChangePolicy: OnRootMismatch}
       containers:
         - name: ibid
-          image: ibid:0.6.0
+          image: ibid:0.7.0
           args:
             - serve
             - --data=/var/lib/ibid

@@ -13,7 +13,7 @@
 
   <properties>
     <java.version>17</java.version>
-    <ibid.version>0.6.0</ibid.version>
+    <ibid.version>0.7.0</ibid.version>
   </properties>
 
   <repositories>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.ibid</groupId>
     <artifactId>ibid</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>ibid-bom</artifactId>

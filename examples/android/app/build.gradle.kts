@@ -37,7 +37,7 @@ val copySchema = tasks.register<Copy>("copySchema") {
 tasks.named("preBuild") { dependsOn(copySchema) }
 
 dependencies {
-    implementation("io.ibid:ibid-android:0.6.0")
+    implementation("io.ibid:ibid-android:0.7.0")
 
     implementation(platform("androidx.compose:compose-bom:2026.09.00")) // Compose 1.13 needs the SDK of API 37.1.
     implementation("androidx.compose.material3:material3")

@@ -73,7 +73,7 @@ func describeProcess() processInfo {
 	return info
 }
 
-// Version returns the release of the library, such as "0.6.0".
+// Version returns the release of the library, such as "0.7.0".
 func Version() string {
 	return describeProcess().Version
 }

@@ -42,7 +42,7 @@ public:
     /// Empties the caches of all databases, and returns free memory to the system.
     static void trim_memory();
 
-    /// Returns the release of the library, such as `0.6.0`.
+    /// Returns the release of the library, such as `0.7.0`.
     static std::string get_version();
 
     /// Returns the folder in which relative and default persistence directories lie.

@@ -8,7 +8,7 @@ import java.util.Properties;
 /** The version and the commit of this build. */
 public final class Release {
     /** The version of this build. */
-    public static final String VERSION = "0.6.0";
+    public static final String VERSION = "0.7.0";
 
     private static final String UNKNOWN = "unknown";
 
