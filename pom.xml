@@ -340,6 +340,8 @@
           <environmentVariables>
             <IBID_LAN_INTERFACES>none</IBID_LAN_INTERFACES>
             <IBID_BLUETOOTH_ADAPTER>none</IBID_BLUETOOTH_ADAPTER>
+            <!-- The servers that tests start keep their default token out of the user's home folder. -->
+            <IBID_USER_DIR>${project.build.directory}/user</IBID_USER_DIR>
           </environmentVariables>
           <systemPropertyVariables>
             <logback.configurationFile>${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</logback.configurationFile>

@@ -39,6 +39,8 @@ public final class TrainingRun {
 
     private final String apiKey = "--api-key=" + UUID.randomUUID();
 
+    private final String devToken = "--dev-token=" + UUID.randomUUID();
+
     private record Listener(String url, String peerAddress) {}
 
     private TrainingRun() {}
@@ -62,7 +64,7 @@ public final class TrainingRun {
     private void train() throws IOException, InterruptedException {
         System.setIn(new ByteArrayInputStream(STATEMENTS.getBytes(StandardCharsets.UTF_8)));
         run("shell", "--data=peer");
-        Listener server = start("serve", "--data=server", "--http=127.0.0.1:0", "--peer=127.0.0.1:0", apiKey);
+        Listener server = start("serve", "--data=server", "--http=127.0.0.1:0", "--peer=127.0.0.1:0", devToken, apiKey);
         Listener peer = start(
                 "peer",
                 "--data=peer",
@@ -70,6 +72,7 @@ public final class TrainingRun {
                 "--listen=127.0.0.1:0",
                 "--connect=" + server.peerAddress(),
                 "--subscribe=SELECT * FROM cars",
+                devToken,
                 apiKey);
         Path cars = Files.write(
                 Path.of("cars.jsonl"),

@@ -233,18 +233,6 @@ class ConfigurationTest {
     }
 
     @Test
-    void a_development_token_alone_gets_a_warning_about_the_peer_port() throws IOException {
-        String warning = "warning: --dev-token does not guard the --peer port";
-        // A file in place of the data folder ends each start after the warning, before a port opens.
-        environment.put("IBID_DATA", write("occupied", ""));
-        assertThat(rejection("serve", "--dev-token=t")).startsWith(warning).contains("occupied");
-        assertThat(rejection("serve")).doesNotContain(warning).contains("occupied");
-        assertThat(rejection("serve", "--dev-token=t", "--auth-webhook=staff=http://127.0.0.1:1"))
-                .doesNotContain(warning)
-                .contains("occupied");
-    }
-
-    @Test
     void a_mapping_may_name_files() throws IOException {
         String file = write("a.yaml", "data: d\noidc-permissions: {staff: a=b.json}\noidc-audience: {staff: 007}\n");
         CommandSpec serve = parse("serve", "--config", file);

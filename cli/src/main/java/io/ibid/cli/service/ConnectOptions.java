@@ -1,5 +1,6 @@
 package io.ibid.cli.service;
 
+import java.util.Optional;
 import io.ibid.cli.admin.SubscriptionsCommand;
 import io.ibid.cli.config.Configuration;
 import io.ibid.cli.config.Secret;
@@ -33,7 +34,8 @@ import picocli.CommandLine.Spec;
  * subscriptions.
  */
 final class ConnectOptions {
-    static final String DEFAULT_DEV_TOKEN = "development";
+    /** What a peer without a token presents, since a small peer's listener accepts any. */
+    private static final String NO_TOKEN = "development";
 
     @Option(
             names = "--connect",
@@ -87,24 +89,26 @@ final class ConnectOptions {
     /**
      * Checks the options of a small peer before anything is opened, and returns a function that applies them to the
      * open database.
+     *
+     * @param givenToken null for the user's default token
      */
-    Consumer<OpenDatabase> forPeer(boolean hasSharedKey, String devToken) {
+    Consumer<OpenDatabase> forPeer(boolean hasSharedKey, @Nullable String givenToken) {
         List<ServerAddress> servers = servers();
         connect.forEach(address -> requireAllowed(address, hasSharedKey, servers.size()));
-        return logins(servers, devToken).andThen(database -> subscribe.forEach(query -> subscribe(database, query)));
+        return logins(servers, givenToken).andThen(database -> subscribe.forEach(query -> subscribe(database, query)));
     }
 
     /**
      * Works like {@link #forPeer}, for a server. The result must be applied before the database runs a statement.
      *
-     * @param devToken the token that this server demands, which it also presents upstream; null if it demands none
+     * @param devToken the token that this server demands, which it also presents upstream; null for the default
      */
     Consumer<OpenDatabase> forServer(boolean hasSharedKey, @Nullable String devToken) {
         if (connect.isEmpty() && !subscribe.isEmpty()) {
             throw CommandFailure.usage(
                     "--subscribe can only be used with --connect: a server receives all documents of its devices anyway");
         }
-        Consumer<OpenDatabase> asDevice = forPeer(hasSharedKey, devToken == null ? DEFAULT_DEV_TOKEN : devToken);
+        Consumer<OpenDatabase> asDevice = forPeer(hasSharedKey, devToken);
         return database -> {
             if (!connect.isEmpty()) {
                 database.sync().actAsRegionalServer();
@@ -157,21 +161,36 @@ final class ConnectOptions {
         }
     }
 
-    private Consumer<OpenDatabase> logins(List<ServerAddress> servers, String devToken) {
+    private Consumer<OpenDatabase> logins(List<ServerAddress> servers, @Nullable String givenToken) {
         if (servers.isEmpty() && (login != null || ca != null)) {
             throw CommandFailure.usage((login != null ? "--login" : "--ca") + " can only be used with --connect URL");
         }
-        Supplier<Logins.Secret> secret = login == null
-                ? () -> new Logins.Secret(Logins.DEVELOPMENT, devToken)
-                : Configuration.renewed(command, "--login", login, ConnectOptions::parseLogin);
+        Supplier<Optional<String>> localToken =
+                givenToken == null ? UserToken.ofThisProcess()::find : () -> Optional.of(givenToken);
+        Supplier<Logins.Secret> byProvider =
+                login == null ? null : Configuration.renewed(command, "--login", login, ConnectOptions::parseLogin);
         TrustedCertificates trust = trust();
         return database -> {
             if (trust != null) {
                 database.sync().trustServers(trust);
             }
+            database.sync().presentToken(localToken);
             BlockingLogins logins = database.sync().logins();
-            servers.forEach(server -> logins.use(server, secret));
+            for (ServerAddress server : servers) {
+                // The default token opens this user's own servers, so no other machine gets it.
+                Supplier<Optional<String>> token = isLocal(server) ? localToken : () -> Optional.ofNullable(givenToken);
+                Supplier<Logins.Secret> byToken = () -> new Logins.Secret(Logins.DEVELOPMENT, token.get().orElse(NO_TOKEN));
+                logins.use(server, byProvider == null ? byToken : byProvider);
+            }
         };
+    }
+
+    private static boolean isLocal(ServerAddress server) {
+        try {
+            return Loopback.hosts(server);
+        } catch (UnknownHostException notYet) {
+            return false;
+        }
     }
 
     private static Logins.Secret parseLogin(String text) {

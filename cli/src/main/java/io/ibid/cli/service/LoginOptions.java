@@ -102,8 +102,8 @@ final class LoginOptions {
     @Option(
             names = "--dev-token",
             paramLabel = "T",
-            description = "The token of development logins, which have every right. Default: any token is accepted,"
-                    + " but only on loopback, without a proxy and without a provider.")
+            description = "The token of development logins, which have every right. Default: without a provider,"
+ + " the one that the first start generates in ~/.ibid/dev-token.")
     @Secret
     private @Nullable String devToken;
 

@@ -46,10 +46,9 @@ public final class PeerCommand implements Callable<Integer> {
     @Option(
             names = "--dev-token",
             paramLabel = "T",
-            defaultValue = ConnectOptions.DEFAULT_DEV_TOKEN,
-            description = "Development token for logging in to the --connect servers. Default: development.")
+            description = "Development token for logging in to the --connect servers. Default: on this machine, the one in ~/.ibid/dev-token.")
     @Secret
-    private String devToken = ConnectOptions.DEFAULT_DEV_TOKEN;
+    private @Nullable String devToken;
 
     @Mixin
     private DiscoveryOptions nearby = new DiscoveryOptions();
@@ -80,7 +79,7 @@ public final class PeerCommand implements Callable<Integer> {
         List<String> listeners = listen.stream()
                 .map(text -> Address.of("--listen", text).toString())
                 .toList();
-        if (connect.hasLogin() && !devToken.equals(ConnectOptions.DEFAULT_DEV_TOKEN)) {
+        if (connect.hasLogin() && devToken != null) {
             throw CommandFailure.usage("--login cannot be combined with --dev-token");
         }
         DatabaseOptions database = options.secured(DatabaseOptions.peer(options.folder(), options.databaseId()));

@@ -83,8 +83,8 @@ public final class ServeCommand implements Callable<Integer> {
         logins.configure(server, options.databaseId());
         Address peerAddress = Address.of("--peer", peer);
         DatabaseOptions database = options.secured(DatabaseOptions.server(options.folder(), options.databaseId()));
-        if (database.sharedKey() == null && server.providers().isEmpty()) {
-            checkOpenPeerPort(peerAddress, server.developmentToken() != null);
+        if (!namesLogins(server) && database.sharedKey() == null) {
+            requireLoopback(peerAddress);
         }
         Consumer<OpenDatabase> region = upstream.forServer(database.sharedKey() != null, server.developmentToken());
         if (!upstream.addresses().isEmpty()) {
@@ -99,29 +99,27 @@ public final class ServeCommand implements Callable<Integer> {
                         service.deviceName(),
                         new NodeOptions.Upstream(upstream.addresses(), region),
                         archiving);
-                return ClusterProcess.serve(lifecycle, node, server, peerAddress);
+                return ClusterProcess.serve(lifecycle, node, withDefaultToken(server), peerAddress);
             }
         }
         try (ServingProcess process = service.start(database, archiving, spec.commandLine())) {
             process.configure(region);
-            process.http(server);
+            process.http(withDefaultToken(server));
             process.sync(List.of(peerAddress.toString()), upstream.addresses());
             return process.serve();
         }
     }
 
-    /**
-     * Checks a peer port that has neither a provider nor a shared key, and therefore asks peers on this machine for no
-     * credential.
-     */
-    private void checkOpenPeerPort(Address address, boolean hasDevelopmentToken) {
-        if (hasDevelopmentToken) {
-            Console.warning(
-                    spec.commandLine().getErr(),
-                    "--dev-token does not guard the --peer port: any process on this machine can sync there with every"
-                            + " right. A provider (--auth-webhook, --oidc-issuer) or --shared-key closes it.");
-            return;
-        }
+    private static boolean namesLogins(ServerOptions server) {
+        return server.developmentToken() != null || !server.providers().isEmpty();
+    }
+
+    private ServerOptions withDefaultToken(ServerOptions server) {
+        return namesLogins(server) ? server : server.defaultToken(UserToken.ofThisProcess().provide());
+    }
+
+    /** Keeps the peer port of a server without any option for logins on this machine. */
+    private static void requireLoopback(Address address) {
         try {
             PeerAddress.parse(address.toString()).resolveLoopback();
         } catch (UnknownHostException reportedWhenListening) {

@@ -1,5 +1,6 @@
 package io.ibid.cli.service;
 
+import java.nio.file.Files;
 import io.ibid.cli.options.Address;
 import io.ibid.cli.terminal.Console;
 import io.ibid.peer.disk.DurableFile;
@@ -35,6 +36,7 @@ final class ServiceLifecycle implements AutoCloseable {
     private @Nullable Server server;
     private @Nullable String consoleUrl;
     private boolean hasOwnAuthority;
+    private boolean hasDefaultToken;
 
     ServiceLifecycle(DatabaseOptions main, ProcessOptions service, PrintWriter out, PrintWriter err) {
         this.main = main;
@@ -57,6 +59,7 @@ final class ServiceLifecycle implements AutoCloseable {
     void announce(Server started, ServerOptions options) {
         server = own(started);
         hasOwnAuthority = options.tls() instanceof TlsChoice.FromOwnAuthority;
+        hasDefaultToken = options.defaultToken() != null;
         ready.append(" http=")
                 .append(started.scheme())
                 .append("://")
@@ -102,6 +105,10 @@ final class ServiceLifecycle implements AutoCloseable {
         }
         CountDownLatch closed = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(closed), "ibid-shutdown"));
+        UserToken token = UserToken.ofThisProcess();
+        if (hasDefaultToken && Files.exists(token.file())) {
+            err.println("Until the database has a provider, devices log in with the token in " + token.file());
+        }
         if (main.server()) {
             err.println("The console is at " + consoleUrl);
             err.flush();

@@ -149,6 +149,9 @@ public final class IbidProcess extends ChildProcess {
         command.addAll(arguments);
         command.addAll(List.of("--data", data.toString(), "--http", host + ":" + port));
         command.addAll(List.of("--api-key", apiKey, "--device-name", toString()));
+        if (arguments.stream().noneMatch(argument -> argument.matches("--(dev-token|login|auth-webhook|oidc).*"))) {
+            command.addAll(List.of("--dev-token", apiKey)); // and not the one in the user's home folder
+        }
         return command;
     }
 

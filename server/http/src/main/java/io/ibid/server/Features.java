@@ -250,7 +250,8 @@ final class Features {
     }
 
     private void addSync() {
-        IdentityProviders ofServer = new IdentityProviders(
+        String defaultToken = options.defaultToken();
+IdentityProviders ofServer = defaultToken != null ? IdentityProviders.ofDefaultToken(defaultToken) : new IdentityProviders(
                 options.providers(), options.developmentToken(), !TlsChoice.isExposed(options.host()));
         PerDatabase<DatabaseProviders> providers = databases.attach(database -> new DatabaseProviders(
                 database, ofServer, database.id().equals(databases.mainId()), options.providerTimeout()));

@@ -35,6 +35,7 @@ public final class ServerOptions {
     private List<IdentityProvider> providers = List.of();
     private Duration providerTimeout = Duration.ofMillis(TransportThreshold.PROVIDER_TIMEOUT_MS.value());
     private @Nullable String developmentToken;
+    private @Nullable String defaultToken;
     private List<Route> extraRoutes = List.of();
     private List<MeterBinder> extraMeters = List.of();
     private @Nullable String clusterAddress;
@@ -192,6 +193,19 @@ public final class ServerOptions {
 
     public ServerOptions developmentToken(@Nullable String token) {
         developmentToken = token;
+        return this;
+    }
+
+    /**
+     * Returns the development token that applies while neither these options nor the main database name a token or a
+     * provider.
+     */
+    public @Nullable String defaultToken() {
+        return developmentToken == null && providers.isEmpty() ? defaultToken : null;
+    }
+
+    public ServerOptions defaultToken(String token) {
+        defaultToken = token;
         return this;
     }
 

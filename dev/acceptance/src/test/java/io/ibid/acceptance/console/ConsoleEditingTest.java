@@ -1,5 +1,6 @@
 package io.ibid.acceptance.console;
 
+import io.ibid.cli.service.UserToken;
 import static io.ibid.acceptance.console.ConsoleBrowser.HOSTILE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -253,6 +254,7 @@ class ConsoleEditingTest {
                     "INSERT INTO seats DOCUMENTS ({'_id': 1, 'guest': {'code': 'text'}, 'place': 'aisle'}), ({'_id': 2})");
             browser.open(main, "/data/seats?conflicts=only");
             browser.awaitText("No document matches");
+            device.sync().presentToken(UserToken.ofThisProcess()::find);
             device.sync().start(List.of(), List.of(main.process().peerAddress()));
             seats.awaitIds("1");
         }

@@ -38,6 +38,7 @@ class ConsoleMeshTest {
     void createDatabase(Site shared) {
         databaseId = "mesh" + ++databases;
         site = shared.createDatabase(databaseId);
+        site.acceptToken("token");
     }
 
     @AfterEach
@@ -51,7 +52,7 @@ class ConsoleMeshTest {
         String url = site.url().toString();
         device.mesh().introduce(JvmMachine.described(name, "{}"));
         device.subscribe("SELECT * FROM cars", Value.Struct.EMPTY);
-        device.sync().logins().use(ServerAddress.parse(url), Logins.DEVELOPMENT, "any");
+        device.sync().logins().use(ServerAddress.parse(url), Logins.DEVELOPMENT, "token");
         device.sync().start(List.of(), List.of(url));
         return device;
     }
@@ -133,6 +134,7 @@ class ConsoleMeshTest {
                 Site.start(folder, "serve", "--http=127.0.0.1:0", "--peer=127.0.0.1:0", "--rate-limit-address=5/s")) {
             site = Site.of(server);
             databaseId = "demo";
+            site.acceptToken("token");
             List<OpenDatabase> namesakes = List.of(connect("laptop"), connect("laptop"));
             browser.open(site, "/mesh");
             browser.awaitText("2 of 2 devices online");

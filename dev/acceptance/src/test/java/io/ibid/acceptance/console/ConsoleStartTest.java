@@ -39,6 +39,7 @@ class ConsoleStartTest {
     @Test
     @Tag("long")
     void an_empty_database_shows_a_java_program_that_connects(ConsoleBrowser browser, Site site) throws Exception {
+        site.acceptToken(TOKEN);
         browser.open(site, "/");
         browser.awaitText("No device online");
         browser.awaitText("No documents yet");
@@ -78,6 +79,7 @@ class ConsoleStartTest {
             throws Exception {
         Programs.require("curl");
         Site site = shared.createDatabase("commands");
+        site.acceptToken(TOKEN);
         browser.open(site, "/start?client=http");
         assertThat(bash(code(browser, "Command"), Map.of("KEY", site.key())).waitFor())
                 .isZero();

@@ -52,6 +52,11 @@ record Site(Child process, URI url, String key) {
         return new Site(process, process.url().resolve(id + "/"), Child.API_KEY);
     }
 
+    /** Lets devices log in to this database with a development token. */
+    void acceptToken(String token) {
+        call("POST", "api/v5/auth/providers", "{\"type\":\"development\",\"token\":" + json(token) + "}");
+    }
+
     /** The same database with a new key. */
     Site withNewKey(String name, String role) {
         Value.Struct created = call("POST", "api/v5/keys", "{\"name\":" + json(name) + ",\"role\":" + json(role) + "}");

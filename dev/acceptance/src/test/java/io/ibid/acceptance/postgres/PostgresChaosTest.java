@@ -26,7 +26,7 @@ class PostgresChaosTest {
     void every_write_counts_once_while_the_server_the_link_and_postgres_are_killed_in_turn() throws Exception {
         try (LocalPostgres postgres = Shop.startPostgres();
                 LocalCluster processes = new LocalCluster(folder, "", Fixture.KEY, LocalCluster.SMALL_JVM)) {
-            IbidProcess server = processes.startOutsider("server", "serve", "--peer=127.0.0.1:0");
+            IbidProcess server = processes.startOutsider("server", "serve", "--peer=127.0.0.1:0", Shop.GUEST_TOKEN);
             try (Shop shop = new Shop(postgres, List.of(server.url()));
                     Trade trade = new Trade(shop, folder)) {
                 for (int round = 0; round < ROUNDS; round++) {
@@ -47,7 +47,7 @@ class PostgresChaosTest {
                 LocalKafka kafka = LocalKafka.start(folder.resolve("kafka"), 1);
                 LocalCluster cluster =
                         new LocalCluster(folder, kafka.bootstrap(), Fixture.KEY, LocalCluster.SMALL_JVM)) {
-            List<String> urls = cluster.startServers(2, "--kafka-config=" + patience).stream()
+            List<String> urls = cluster.startServers(2, "--kafka-config=" + patience, Shop.GUEST_TOKEN).stream()
                     .map(IbidProcess::url)
                     .toList();
             cluster.awaitHealthy();

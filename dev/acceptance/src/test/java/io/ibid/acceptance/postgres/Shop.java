@@ -28,6 +28,9 @@ import java.util.stream.Stream;
  * PostgreSQL through a {@link #link} that can be cut. The servers are the caller's.
  */
 final class Shop implements AutoCloseable {
+    /** The option with which a server process admits the shop's devices, which log in as guests. */
+    static final String GUEST_TOKEN = "--dev-token=development";
+
     static final String REJECTIONS = "connector_rejections";
 
     private static final List<String> TABLES = List.of("orders", "stock", "products", "receipts");

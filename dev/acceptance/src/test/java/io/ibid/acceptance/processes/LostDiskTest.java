@@ -1,5 +1,6 @@
 package io.ibid.acceptance.processes;
 
+import io.ibid.cli.service.UserToken;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.cli.Main;
@@ -150,6 +151,7 @@ class LostDiskTest {
     private int runTill(Child server, String name) throws InterruptedException {
         try (OpenDatabase till = OpenDatabase.open(DatabaseOptions.peer(folder.resolve(name), "demo"))) {
             till.sync().expectRemotePeer(true);
+            till.sync().presentToken(UserToken.ofThisProcess()::find);
             till.sync().start(List.of(), List.of(server.peerAddress()));
             for (int number = 0; ; number++) {
                 if (!sell(till, name + number, PHOTO_BYTES.get(number % PHOTO_BYTES.size()))) {

@@ -1,5 +1,7 @@
 package io.ibid.bench.postgres;
 
+import io.ibid.bench.server.Load;
+import io.ibid.runtime.login.Logins;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Better;
@@ -95,7 +97,7 @@ public final class PostgresBenchmarks {
                     Value.Struct.EMPTY,
                     ExecuteOptions.FLEXIBLE,
                     result -> result.rest().forEach(newest -> observed.add(Fields.number(newest.value(), "_id"))));
-            device.sync().logins().useAsGuest(ServerAddress.parse(ibid.url()));
+            device.sync().logins().use(ServerAddress.parse(ibid.url()), Logins.DEVELOPMENT, Load.API_KEY);
             device.sync().start(List.of(), List.of(ibid.url()));
             Rounds.Side toObserver = slice -> {
                 long startNs = System.nanoTime();

@@ -1,5 +1,8 @@
 package io.ibid.peer.transport;
 
+import io.ibid.peer.transport.tls.TokenProof;
+import java.util.Optional;
+import java.util.function.Supplier;
 import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 
 import io.ibid.core.env.ConnectionFailure;
@@ -208,6 +211,19 @@ public final class Transport implements Links, AutoCloseable {
         logins.post(on -> on.identifyAsServer(Objects.requireNonNull(identity.credential())));
         authenticator.actAsServer(identity);
         onIdentityChanged();
+    }
+
+    /** See {@code SyncControl.demandToken}. */
+    public void demandToken(@Nullable String token) {
+        authenticator.demandToken(token);
+        links.onIdentityChanged();
+    }
+
+    /** See {@code SyncControl.presentToken}. */
+    public void presentToken(Supplier<Optional<String>> token) {
+        byte[] ownKey = PeerKey.parse(peerKey).bytes();
+        authenticator.presentToken(
+                () -> token.get().map(text -> TokenProof.of(text, ownKey)).orElse(new byte[0]));
     }
 
     /**

@@ -22,14 +22,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Development logins, which grant every right. With a development token, a device must present that token. Without one,
  * any token is accepted, but only while the server has no provider and the request can only have come from this
- * machine. Thread-safe.
+ * machine. That serves a small peer's listener and the demo; {@code ibid serve} always has a token or a provider.
+ * Thread-safe.
  */
 final class DevelopmentLogins {
     static final String USER_ID = "development";
     /** The {@link #fingerprint} of a server that accepts any token. */
     static final String ANY_TOKEN = "any";
 
-    private static final Logger log = LoggerFactory.getLogger(DevelopmentLogins.class);
     private static final Pattern FORWARDING_HEADER = Pattern.compile(
             "via|(x-)?(original-)?forwarded(-.*)?|.*-(real|client|connecting)-ip|x-envoy-external-address");
     private static final Pattern LOCAL_ORIGIN =
@@ -41,8 +41,6 @@ final class DevelopmentLogins {
 
     /** Whether the operator has configured these logins for one database, and not by the server's options. */
     private final boolean isOfDatabase;
-
-    private final AtomicBoolean warned = new AtomicBoolean();
 
     private DevelopmentLogins(@Nullable String token, @Nullable String exposure, boolean isOfDatabase) {
         this.token = token;
@@ -65,8 +63,9 @@ final class DevelopmentLogins {
         return new DevelopmentLogins(token, "this database has providers of its own", true);
     }
 
-    boolean hasToken() {
-        return token != null;
+    @Nullable
+    String token() {
+        return token;
     }
 
     boolean isEnabled() {
@@ -89,9 +88,6 @@ final class DevelopmentLogins {
         if (token != null && !MessageDigest.isEqual(utf8(presented), utf8(token))) {
             throw LoginException.rejected(
                     "the token does not match the " + (isOfDatabase ? "database's" : "server's") + " --dev-token");
-        }
-        if (token == null && warned.compareAndSet(false, true)) {
-            log.warn("any development token is accepted: serve was started without --dev-token");
         }
         Duration lifetime = Duration.ofMillis(LOGIN_LIFE_MS.value());
         return new Identity(USER_ID, Permissions.ALL, lifetime, Value.Struct.EMPTY, Value.Struct.EMPTY, null, null);

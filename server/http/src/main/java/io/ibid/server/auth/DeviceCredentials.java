@@ -118,6 +118,7 @@ public final class DeviceCredentials {
                 database.options().server() ? new KeyRotation(database, tokens, providers.requiresCredentials()) : null;
         database.loop().execute(() -> database.engine().database().sync().setMemberships(new SharedSets()));
         if (rotation != null) {
+            database.sync().demandToken(providers.development().token());
             database.engine()
                     .diagnosis()
                     .setServerCheck(new PermissionsDiagnosis(
@@ -132,6 +133,7 @@ public final class DeviceCredentials {
         try {
             configuration = Configuration.of(providers, database);
             Objects.requireNonNull(rotation).setRequiresCredentials(providers.requiresCredentials());
+            database.sync().demandToken(providers.development().token());
             revokeOutdatedDevelopmentLogins();
         } finally {
             providersLock.unlock();

@@ -19,6 +19,7 @@ public final class IdentityProviders {
     private final Map<String, IdentityProvider> byName;
     private final DevelopmentLogins development;
     private final boolean requiresCredentials;
+    private final boolean isTokenDefault;
 
     /**
      * Creates the providers of the server's options.
@@ -30,11 +31,20 @@ public final class IdentityProviders {
         this(
                 byName(providers),
                 DevelopmentLogins.ofServer(developmentToken, !providers.isEmpty(), isLoopback),
-                !providers.isEmpty());
+                !providers.isEmpty(),
+                /* isTokenDefault= */ false);
+    }
+
+    /** Returns the logins of a server whose options name none. The token applies until a database gets a provider. */
+    public static IdentityProviders ofDefaultToken(String token) {
+        DevelopmentLogins development =
+                DevelopmentLogins.ofServer(token, /* hasProviders= */ false, /* isLoopback= */ false);
+        return new IdentityProviders(Map.of(), development, /* requiresCredentials= */ false, /* isTokenDefault= */ true);
     }
 
     private IdentityProviders(
-            Map<String, IdentityProvider> byName, DevelopmentLogins development, boolean requiresCredentials) {
+            Map<String, IdentityProvider> byName, DevelopmentLogins development, boolean requiresCredentials, boolean isTokenDefault) {
+        this.isTokenDefault = isTokenDefault;
         this.byName = byName;
         this.development = development;
         this.requiresCredentials = requiresCredentials;
@@ -62,11 +72,12 @@ public final class IdentityProviders {
     IdentityProviders withOwn(List<IdentityProvider> own, @Nullable String ownToken, boolean keepsServers) {
         Map<String, IdentityProvider> all = new LinkedHashMap<>(keepsServers ? byName : Map.of());
         all.putAll(byName(own));
-        boolean usesServersToken = keepsServers && ownToken == null && development.hasToken();
+        boolean usesServersToken = keepsServers && ownToken == null && development.token() != null && !isTokenDefault;
         return new IdentityProviders(
                 all,
                 usesServersToken ? development : DevelopmentLogins.ofDatabase(ownToken),
-                requiresCredentials || !own.isEmpty());
+                requiresCredentials || !own.isEmpty(),
+ /* isTokenDefault= */ false);
     }
 
     /** Returns whether the server or the database has a provider, so that no peer may sync without a credential. */

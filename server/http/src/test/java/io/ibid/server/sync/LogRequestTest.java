@@ -75,6 +75,7 @@ class LogRequestTest {
     void serve() {
         server = OpenDatabase.open(DatabaseOptions.server(directory.resolve("server"), "tasks"));
         http = HttpListener.find().start(server, new HttpOptions("127.0.0.1", 0, KEY, "token"));
+        server.sync().demandToken(null); // the apps on the peer port do not log in
         server.sync().start(List.of("127.0.0.1:0"), List.of());
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime.sync;
 
+import java.util.Optional;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.PeerKey;
@@ -150,6 +151,21 @@ public final class SyncControl implements SyncState {
                 .setSigner(new VersionSigner(
                         database.databaseId(), authority.publicKey(), authorities.oldestGeneration(), authority::sign));
         transport.actAsServer(authorities, requiresCredentials);
+    }
+
+    /**
+     * Sets the development token that peers must present if they dial this server on plain TCP. A change ends the links
+     * that the former token has admitted.
+     *
+     * @param token null admits every peer on loopback
+     */
+    public void demandToken(@Nullable String token) {
+        transport.demandToken(token);
+    }
+
+    /** Sets the development token for the configured addresses on plain TCP. Each dial calls the supplier. */
+    public void presentToken(Supplier<Optional<String>> token) {
+        transport.presentToken(token);
     }
 
     /**

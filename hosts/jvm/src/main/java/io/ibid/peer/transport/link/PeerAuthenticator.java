@@ -1,5 +1,6 @@
 package io.ibid.peer.transport.link;
 
+import java.util.function.Supplier;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.peer.transport.login.BlockingLogins;
@@ -32,6 +33,12 @@ public final class PeerAuthenticator {
     /** Null on a device, whose identity comes from its logins. */
     private volatile @Nullable Identity serverIdentity;
 
+    /** The development token that a peer must present on plain TCP, or null if it needs none. */
+    private volatile @Nullable String demandedToken;
+
+    /** Supplies the credential for a configured address on plain TCP, which is empty without a token. */
+    private volatile Supplier<byte[]> tokenProof = () -> new byte[0];
+
     public PeerAuthenticator(Tls tls, BlockingLogins logins) {
         this.tls = tls;
         this.logins = logins;
@@ -39,6 +46,14 @@ public final class PeerAuthenticator {
 
     public void actAsServer(Identity identity) {
         serverIdentity = identity;
+    }
+
+    public void demandToken(@Nullable String token) {
+        demandedToken = token;
+    }
+
+    public void presentToken(Supplier<byte[]> proof) {
+        tokenProof = proof;
     }
 
     public Identity identity() {
@@ -112,7 +127,7 @@ public final class PeerAuthenticator {
             Identity identity = awaitIdentity(isLoopback);
             if (!usesTls(identity, isLoopback)) {
                 SocketWire.Path path = new SocketWire.Path(address, "tcp", LinkProfile.LAN, isConfigured);
-                return new SocketWire(socket, path);
+                return new SocketWire(socket, plainProof(isDialler, isConfigured), path);
             }
             return new SocketWire(
                     socket,
@@ -122,6 +137,15 @@ public final class PeerAuthenticator {
             NetworkErrors.closeOrWarn(socket);
             throw failed;
         }
+    }
+
+    /** A discovered address gets no proof of the token, because any program on this machine can announce one. */
+    private Proof plainProof(boolean isDialler, boolean isConfigured) {
+        if (isDialler) {
+            return isConfigured ? new Proof.PresentingToken(tokenProof.get()) : new Proof.None();
+        }
+        String token = demandedToken;
+        return token == null ? new Proof.None() : new Proof.ByToken(token);
     }
 
     /** Runs the TLS handshake inside the pipe, whose other end may be anywhere. Closes the pipe when it fails. */
@@ -156,6 +180,10 @@ public final class PeerAuthenticator {
         }
     }
 
+    private boolean hasOutdatedToken(Proof proof) {
+        return proof instanceof Proof.ByToken shown && !shown.token().equals(demandedToken);
+    }
+
     public OpenLinks.Validity validityOf(SocketWire wire) {
         return new OpenLinks.Validity() {
             private @Nullable PeerCredential shown =
@@ -163,7 +191,10 @@ public final class PeerAuthenticator {
 
             @Override
             public @Nullable String whyObsolete() {
-                return wire.proof().whyObsolete(identity());
+                String obsolete = wire.proof().whyObsolete(identity());
+                return obsolete == null && hasOutdatedToken(wire.proof())
+                        ? "the server's development token has changed"
+                        : obsolete;
             }
 
             @Override

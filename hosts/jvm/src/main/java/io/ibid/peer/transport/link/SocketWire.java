@@ -40,10 +40,10 @@ public final class SocketWire implements Wire {
     record Path(String remoteAddress, String transport, LinkProfile profile, boolean isConfigured) {}
 
     /** Creates a wire without TLS. */
-    SocketWire(Socket plain, Path path) throws IOException {
+    SocketWire(Socket plain, Proof proof, Path path) throws IOException {
         this.plain = plain;
         this.socket = plain;
-        this.proof = new Proof.None();
+        this.proof = proof;
         this.path = path;
         this.meter = new InflowMeter();
         this.frames = new FrameStream(meter.counting(plain.getInputStream()));

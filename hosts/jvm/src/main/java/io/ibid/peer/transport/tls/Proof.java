@@ -1,5 +1,6 @@
 package io.ibid.peer.transport.tls;
 
+import java.security.MessageDigest;
 import static io.ibid.core.threshold.TransportThreshold.CERTIFICATE_CLOCK_SKEW_MS;
 
 import io.ibid.core.auth.Grant;
@@ -50,6 +51,45 @@ public sealed interface Proof {
         @Override
         public @Nullable String whyObsolete(Identity now) {
             return now.mode() == Identity.Mode.CERTIFIED ? "this peer accepts only peers with a certificate" : null;
+        }
+    }
+
+    /** Plain TCP on loopback, on which this peer presents its {@link TokenProof}. */
+    @SuppressWarnings("ArrayRecordComponent")
+    record PresentingToken(byte[] credential) implements Proof {
+        @Override
+        public Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] remoteCredential) {
+            return Grant.unrestricted(isBelievedServer);
+        }
+
+        @Override
+        public @Nullable String whyObsolete(Identity now) {
+            return new None().whyObsolete(now);
+        }
+    }
+
+    /** Plain TCP on loopback, on which this server demands the {@link TokenProof} of its development token. */
+    record ByToken(String token) implements Proof {
+        @Override
+        public Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential) {
+            if (!MessageDigest.isEqual(TokenProof.of(token, peerKey), credential)) {
+                throw rejected(
+                        credential.length == 0
+                                ? "the server's peer port demands its development token; log in at the server's URL instead"
+                                : "the peer port was not given the server's --dev-token");
+            }
+            return Grant.unrestricted(isBelievedServer);
+        }
+
+        @Override
+        public @Nullable String whyObsolete(Identity now) {
+            return new None().whyObsolete(now);
+        }
+
+        /** Leaves out the token. */
+        @Override
+        public String toString() {
+            return "ByToken";
         }
     }
 

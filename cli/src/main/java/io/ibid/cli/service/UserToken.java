@@ -1,0 +1,87 @@
+package io.ibid.cli.service;
+
+import io.ibid.cli.terminal.Console;
+import io.ibid.peer.disk.DurableFile;
+import io.ibid.server.auth.ApiKey;
+import io.ibid.transfer.message.FileErrors;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The default development token, in a file that only the user can read. {@code serve} generates it and {@code peer}
+ * reads it, so the two connect without any option.
+ */
+public record UserToken(Path file) {
+    private static final Logger log = LoggerFactory.getLogger(UserToken.class);
+
+    public static UserToken ofThisProcess() {
+        Map<String, String> environment = System.getenv();
+        String named = environment.getOrDefault("IBID_USER_DIR", "");
+        String home = environment.getOrDefault("HOME", "");
+        Path folder = named.isEmpty()
+                ? Path.of(home.isEmpty() ? System.getProperty("user.home") : home, ".ibid")
+                : Path.of(named);
+        return new UserToken(folder.resolve("dev-token"));
+    }
+
+    /** Returns the token, which is absent until a server of this user has started. */
+    public Optional<String> find() {
+        try {
+            return read();
+        } catch (IOException e) {
+            log.warn("Cannot read the development token {}: {}", file, FileErrors.reason(e));
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns the token for a server. If the file cannot be written, the token is one that nobody knows, so that the
+     * server starts with its ports closed to devices.
+     */
+    String provide() {
+        String generated = ApiKey.generate(new SecureRandom());
+        try {
+            Optional<String> existing = read();
+            return existing.isPresent() ? existing.get() : readOrWrite(generated);
+        } catch (IOException e) {
+            log.warn(
+                    "No device can log in without --dev-token or a provider, because {} is unusable: {}",
+                    file,
+                    FileErrors.reason(e));
+            return generated;
+        }
+    }
+
+    /** Holds a lock, so that servers which start at the same moment agree on one token. */
+    private String readOrWrite(String generated) throws IOException {
+        if (!file.isAbsolute() && file.startsWith("?")) { // the JDK's home for a user who has none
+            throw new IOException("this user has no home folder");
+        }
+        Files.createDirectories(file.toAbsolutePath().getParent());
+        try (FileChannel lock = FileChannel.open(
+                file.resolveSibling("dev-token.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock(); // until the channel closes
+            Optional<String> existing = read();
+            if (existing.isEmpty()) {
+                DurableFile.write(file, (generated + "\n").getBytes(StandardCharsets.US_ASCII), /* secret= */ true);
+            }
+            return existing.orElse(generated);
+        }
+    }
+
+    private Optional<String> read() throws IOException {
+        return Files.exists(file)
+                ? Optional.of(Files.readString(file).strip()).filter(token -> !token.isEmpty())
+                : Optional.empty();
+    }
+}
