@@ -45,7 +45,8 @@ final class LoginOptions {
             names = "--webhook-database",
             paramLabel = "PROVIDER=ID",
             description =
-                    "A database that the provider's webhook serves. Repeatable. Default: all, so the webhook must check databaseID.")
+                    "A database that the provider's webhook serves, or * for all if the webhook checks databaseID. Repeatable."
+ + " Default: the main database.")
     private List<String> webhookDatabases = new ArrayList<>();
 
     @Option(
@@ -113,7 +114,7 @@ final class LoginOptions {
         }
         List<IdentityProvider> providers = new ArrayList<>();
         try {
-            providers.addAll(webhookProviders());
+            providers.addAll(webhookProviders(mainDatabaseId));
             providers.addAll(oidcProviders(mainDatabaseId));
         } catch (IbidException e) {
             throw CommandFailure.usage(String.valueOf(e.getMessage()));
@@ -121,7 +122,7 @@ final class LoginOptions {
         server.developmentToken(devToken).providers(providers).providerTimeout(timeout());
     }
 
-    private List<WebhookProvider> webhookProviders() {
+    private List<WebhookProvider> webhookProviders(String mainDatabaseId) {
         if (webhooks.isEmpty() && !webhookSecrets.isEmpty()) {
             throw CommandFailure.usage("--webhook-secret needs --auth-webhook");
         }
@@ -135,7 +136,7 @@ final class LoginOptions {
                         url.getValue(),
                         signer,
                         timeout(),
-                        databasesOf.getOrDefault(url.getKey(), List.of())))
+                        databasesOf.getOrDefault(url.getKey(), List.of(mainDatabaseId))))
                 .toList();
     }
 

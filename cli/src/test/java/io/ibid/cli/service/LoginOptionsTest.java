@@ -40,14 +40,17 @@ final class LoginOptionsTest {
     }
 
     @Test
-    void a_webhook_serves_the_databases_that_it_is_given_or_else_all() {
+    void a_webhook_serves_the_databases_that_it_is_given_or_else_the_main_one() {
         List<IdentityProvider> providers = providers(
                 "--auth-webhook=all=http://127.0.0.1:1",
+                "--webhook-database=all=*",
+                "--auth-webhook=unnamed=http://127.0.0.1:1",
                 "--auth-webhook=some=http://127.0.0.1:1",
                 "--webhook-database=some=north",
                 "--webhook-database=some=south");
         List<String> databases = List.of("demo", "north", "south");
         assertThat(databases).allMatch(providers.getFirst()::serves);
+        assertThat(databases).filteredOn(providers.get(1)::serves).containsExactly("demo");
         assertThat(databases).filteredOn(providers.getLast()::serves).containsExactly("north", "south");
     }
 

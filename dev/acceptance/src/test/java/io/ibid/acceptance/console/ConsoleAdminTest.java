@@ -79,6 +79,7 @@ class ConsoleAdminTest {
     @Test
     @Tag("long")
     void providers_are_listed_and_a_login_is_revoked(ConsoleBrowser browser, Site site) {
+        site.acceptToken("token");
         browser.open(site, "/admin/providers");
         browser.awaitText("Development logins");
 

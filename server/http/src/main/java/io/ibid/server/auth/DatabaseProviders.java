@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The login providers of one database. The operator can give a database its own providers, which are stored in its
  * {@link DatabaseConfiguration} with their secrets. The providers in the server's options apply to the main database,
- * and to every other database that has no provider of its own. Thread-safe.
+ * and to another database only if they name it and it has no provider of its own. Thread-safe.
  */
 public final class DatabaseProviders {
     private static final Logger log = LoggerFactory.getLogger(DatabaseProviders.class);
@@ -83,7 +83,10 @@ public final class DatabaseProviders {
                     case ProviderDefinition.Development(String token) -> developmentToken = token;
                 }
             }
-            return stored().isEmpty() ? ofServer : ofServer.withOwn(providers, developmentToken, isMain);
+            if (stored().isEmpty()) {
+                return isMain ? ofServer : ofServer.withoutToken();
+            }
+            return ofServer.withOwn(providers, developmentToken, isMain);
         });
     }
 

@@ -56,11 +56,11 @@ final class DevelopmentLogins {
     }
 
     /**
-     * Returns the development logins of a database with providers of its own. Such a database never accepts arbitrary
-     * tokens.
+     * Returns the development logins of a database to which the server's token does not apply. Such a database never
+     * accepts arbitrary tokens.
      */
     static DevelopmentLogins ofDatabase(@Nullable String token) {
-        return new DevelopmentLogins(token, "this database has providers of its own", true);
+        return new DevelopmentLogins(token, "this database has no development token", true);
     }
 
     @Nullable

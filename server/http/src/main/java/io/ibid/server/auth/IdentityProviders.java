@@ -80,6 +80,13 @@ public final class IdentityProviders {
  /* isTokenDefault= */ false);
     }
 
+    /** Returns the server's logins for a further database, which the server's development token does not open. */
+    IdentityProviders withoutToken() {
+        return development.token() == null
+                ? this
+                : new IdentityProviders(byName, DevelopmentLogins.ofDatabase(null), requiresCredentials, /* isTokenDefault= */ false);
+    }
+
     /** Returns whether the server or the database has a provider, so that no peer may sync without a credential. */
     boolean requiresCredentials() {
         return requiresCredentials;

@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 /** Asks the operator's own HTTP service about each login. The contract is in docs/reference/logins.md. */
 public final class WebhookProvider implements IdentityProvider {
     private static final Logger log = LoggerFactory.getLogger(WebhookProvider.class);
+    private static final String ALL_DATABASES = "*";
     private static final long MAX_EXPIRATION_SECONDS = 0xFFFF_FFFFL;
 
     private final String name;
@@ -28,18 +29,16 @@ public final class WebhookProvider implements IdentityProvider {
     private final WebhookSigner signer;
     private final ProviderClient client;
     private final List<String> databaseIds;
-    private final AtomicReference<@Nullable String> firstDatabaseId = new AtomicReference<>();
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** Creates a webhook for all databases. */
     public WebhookProvider(String name, String url, WebhookSigner signer, Duration timeout) {
-        this(name, url, signer, timeout, List.of());
+        this(name, url, signer, timeout, List.of(ALL_DATABASES));
     }
 
     /**
      * Creates a webhook.
      *
-     * @param databaseIds the databases that it serves; empty for all
+     * @param databaseIds the databases that it serves, where {@code *} stands for all
      * @throws IbidException if the URL is invalid
      */
     public WebhookProvider(String name, String url, WebhookSigner signer, Duration timeout, List<String> databaseIds) {
@@ -61,7 +60,7 @@ public final class WebhookProvider implements IdentityProvider {
 
     @Override
     public boolean serves(String databaseId) {
-        return databaseIds.isEmpty() || databaseIds.stream().anyMatch(databaseId::equalsIgnoreCase);
+        return databaseIds.contains(ALL_DATABASES) || databaseIds.stream().anyMatch(databaseId::equalsIgnoreCase);
     }
 
     @Override
@@ -93,24 +92,7 @@ public final class WebhookProvider implements IdentityProvider {
         if (!field(json, "authenticated", "authenticate").equals(Value.TRUE)) {
             throw invalid("authenticated", "true or false");
         }
-        warnIfShared(databaseId);
         return identity(json);
-    }
-
-    /**
-     * Warns the operator once when the webhook accepts logins to a second database, because the server cannot see
-     * whether the webhook checks the database.
-     */
-    private void warnIfShared(String databaseId) {
-        String first = firstDatabaseId.compareAndExchange(null, databaseId);
-        if (databaseIds.isEmpty() && first != null && !first.equals(databaseId) && !hasWarned.getAndSet(true)) {
-            log.warn(
-                    "{} accepts logins to several databases, such as {} and {}: unless it checks databaseID, one token opens"
-                            + " them all; --webhook-database limits it",
-                    subject,
-                    first,
-                    databaseId);
-        }
     }
 
     private HttpRequest request(String databaseId, String token) {

@@ -84,7 +84,7 @@ final class DatabaseProvidersTest {
     void own_providers_replace_the_servers_until_the_last_is_deleted() throws Exception {
         assertThat(status("shop", "shops", "t")).isEqualTo(200);
         assertThat(set("shop", webhook("staff")).body())
-                .contains("shops no longer serves", "development logins no longer");
+                .contains("shops no longer serves");
         server.close();
         startServer();
 
@@ -102,6 +102,12 @@ final class DatabaseProvidersTest {
                 .contains("shops now serves");
         assertThat(status("shop", "staff", "t")).isEqualTo(401);
         assertThat(status("shop", "shops", "t")).isEqualTo(200);
+    }
+
+    @Test
+    void the_servers_token_opens_only_the_main_database() throws Exception {
+        assertThat(status("demo", DEVELOPMENT, "of-server")).isEqualTo(200);
+        assertThat(logIn("shop", DEVELOPMENT, "of-server").body()).contains("refused", "providers set");
     }
 
     @Test

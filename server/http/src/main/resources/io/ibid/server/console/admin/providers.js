@@ -29,7 +29,7 @@ function Details({ provider }) {
 
 function ProviderList({ providers }) {
   if (providers.length === 0) {
-    return html`<${Card} flush><${Empty} icon="user" title="No device can log in">Add a provider, or start with --dev-token.<//><//>`;
+    return html`<${Card} flush><${Empty} icon="user" title="No device can log in">Add one with ibid providers set.<//><//>`;
   }
   return providers.map(
     (provider) => html`

@@ -115,7 +115,7 @@ function Guide({ providers, params }) {
   return html`
     <div class="start-clients"><${Tabs} label="Kind of client" items=${CLIENTS} value=${client.id} onChange=${(id) => setParams({ client: id })} /></div>
     ${logsIn && providers.length === 0 &&
-    html`<${Notice} tone="warning" title="No device can log in yet">Restart the server with --dev-token TOKEN, or with a login provider.<//>`}
+    html`<${Notice} tone="warning" title="No device can log in yet">Give this database a development token or a provider with ibid providers set.<//>`}
     ${logsIn && providers.length > 1 &&
     html`<${Select} class="start-provider" label="Login provider" options=${providers.map(({ name, type }) => ({ value: name, label: type === 'development' ? type : name }))} value=${provider.name} onChange=${(name) => setParams({ provider: name })} />`}
     <ol class="start-steps"><${client.steps} key=${client.id} target=${target} sdk=${client} /></ol>
