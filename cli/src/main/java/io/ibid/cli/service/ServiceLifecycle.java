@@ -68,9 +68,21 @@ final class ServiceLifecycle implements AutoCloseable {
                 + "/";
         String generated = started.generatedApiKey();
         if (generated != null) {
-            err.println("The API key of this server is " + generated
-                    + " (it is shown this once; --api-key or IBID_OPERATOR_KEY sets another).");
+            handOver(generated);
         }
+    }
+
+    /** Gives the operator a generated key. Only a terminal shows it, because a log has other readers. */
+    private void handOver(String key) {
+        Path file = Objects.requireNonNull(main.directory()).resolveSibling(main.databaseId() + ".operator-key");
+        try {
+            DurableFile.write(file, (key + "\n").getBytes(StandardCharsets.US_ASCII), /* secret= */ true);
+        } catch (IOException e) {
+            throw CommandFailure.failure("cannot write the generated API key to " + file + ": " + FileErrors.reason(e)
+                    + "; set a key with --api-key or IBID_OPERATOR_KEY");
+        }
+        err.println("The API key of this server is " + (Console.showsProgress() ? key + ", and is " : "") + "in " + file
+                + " (move that file to a safe place; --api-key or IBID_OPERATOR_KEY sets another key).");
     }
 
     /** Returns a host that a browser can open, which a wildcard address is not. */

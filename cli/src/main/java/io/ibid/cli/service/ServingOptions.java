@@ -56,7 +56,7 @@ final class ServingOptions {
             paramLabel = "KEY",
             description =
                     "The operator key of the HTTP API, 16 characters or more. Default: the variable IBID_OPERATOR_KEY, or a key"
-                            + " that is generated at the first start and shown once.")
+                            + " that the first start generates into DIR/ID.operator-key.")
     @Secret(variable = "IBID_OPERATOR_KEY")
     private @Nullable String apiKey;
 

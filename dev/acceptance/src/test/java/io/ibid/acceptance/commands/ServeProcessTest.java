@@ -1,5 +1,7 @@
 package io.ibid.acceptance.commands;
 
+import java.nio.file.attribute.PosixFilePermissions;
+import io.ibid.acceptance.processes.Child;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Launched;
@@ -149,6 +151,17 @@ class ServeProcessTest {
                 .contains("only be used with --connect URL", "PROVIDER:TOKEN", "cannot be combined", "no such file")
                 .doesNotContain("hunter2");
         assertThat(folder.resolve("data")).doesNotExist();
+    }
+
+    @Test
+    void a_generated_key_goes_into_a_private_file_and_not_into_the_log() throws Exception {
+        try (Child server = Child.start("server", folder, "serve", "--data", data(), "--http=127.0.0.1:0", "--peer=127.0.0.1:0")) {
+            Path file = Path.of(data(), "demo.operator-key");
+            String key = Files.readString(file).strip();
+            assertThat(server.log()).contains(file.toString()).doesNotContain(key);
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
+            assertThat(run(new StringWriter(), "status", "--url", server.url().toString(), "--api-key", key)).isZero();
+        }
     }
 
     @Test

@@ -27,7 +27,7 @@ start() {
   "$ibid" serve --data data --http "${url#http://}" --peer 127.0.0.1:0 "$@" >"$work/ready" 2>"$work/log" &
   server=$!
   await grep -q ^ready "$work/ready"
-  [ -f operator.key ] || sed -n 's/^The API key of this server is \([^ ]*\).*/\1/p' "$work/log" >operator.key
+  [ -f operator.key ] || mv data/*.operator-key operator.key
 }
 
 stop() { kill $server && wait $server && rm "$work/ready"; }

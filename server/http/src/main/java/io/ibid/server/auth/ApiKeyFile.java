@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the hash of the generated API key beside the data, as one line {@code sha256 HEX} in
- * {@code ditto_auth/http_api_key}. The key itself is shown once, when it is generated. An operator who has lost it
+ * {@code ditto_auth/http_api_key}. The key itself is handed over once, when it is generated. An operator who has lost it
  * deletes the file, and the next start generates another key.
  */
 public final class ApiKeyFile {
