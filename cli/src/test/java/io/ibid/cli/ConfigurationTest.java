@@ -206,13 +206,27 @@ class ConfigurationTest {
         assertThat(rejection("serve")).startsWith("error: IBID_LOG_LEVEL: invalid value for log-level");
     }
 
+    @ParameterizedTest
+    @CsvSource({"IBID_OPERATOR_KY, IBID_OPERATOR_KEY", "IBID_ARCHIV, IBID_ARCHIVE", "IBID_ENCRYPTION_KEY_FILE, IBID_ENCRYPTION_KEY"})
+    void a_misspelled_variable_stops_the_start(String written, String meant) {
+        environment.put(written, SECRET);
+        assertThat(rejection("serve", "--data", "d"))
+                .startsWith("error: the environment variable " + written + " has no effect; did you mean " + meant + "?");
+    }
+
     @Test
-    void a_misspelled_variable_gets_a_warning_and_others_are_left_alone() {
-        environment.putAll(Map.of("IBID_OPERATOR_KY", SECRET, "IBID_JAVA_OPTIONS", "-Xmx1g", "IBID_SERVICE_HOST", "x"));
+    void the_variables_of_other_programs_do_not_stop_the_start() {
+        environment.putAll(Map.of("IBID_TGZ", "x", "IBID_JAVA_OPTIONS", "-Xmx1g", "IBID_SERVICE_HOST", "x"));
         parse("serve", "--data", "d");
         assertThat(err.toString().lines())
-                .containsExactly(
-                        "warning: the environment variable IBID_OPERATOR_KY has no effect; did you mean IBID_OPERATOR_KEY?");
+                .containsExactly("warning: the environment variable IBID_TGZ has no effect; did you mean IBID_TLS?");
+    }
+
+    @Test
+    void the_file_may_refer_to_a_variable_that_resembles_an_option() throws IOException {
+        environment.put("IBID_ENCRYPTION_KEY_FILE", folder.resolve("key").toString());
+        String file = write("a.yaml", "data: d\nencryption-key: ${IBID_ENCRYPTION_KEY_FILE}\n");
+        assertThat(text(parse("serve", "--config", file), "--encryption-key")).endsWith("key");
     }
 
     @Test

@@ -146,7 +146,6 @@ public final class Configuration implements IParameterPreprocessor {
 
     private void readSettings(List<String> arguments, CommandSpec command) {
         Map<String, Key> keys = Key.allOf(command);
-        warnOfMisspelledVariables(command);
         addLayer(flags(arguments, command));
         addLayer(keys.values().stream().flatMap(this::variable).toList());
         keys.remove(CONFIG);
@@ -157,6 +156,7 @@ public final class Configuration implements IParameterPreprocessor {
                         .read().stream()
                                 .filter(setting -> !SystemParameter.isOverridden(setting, environment))
                                 .toList()));
+        checkUnknownVariables(command);
     }
 
     /** Returns the known options among the arguments. Anything else is left for picocli to reject. */
@@ -250,20 +250,40 @@ public final class Configuration implements IParameterPreprocessor {
     }
 
     /**
-     * Warns of variables that look like typos. An unknown variable is not an error, because other programs use our
-     * prefix too.
+     * Rejects a variable that is evidently meant to be a known one, and warns of one that only resembles it. Any other is
+     * no error, because other programs use our prefix too.
      */
-    private void warnOfMisspelledVariables(CommandSpec command) {
+    private void checkUnknownVariables(CommandSpec command) {
         Set<String> known =
                 Key.allOf(command).values().stream().map(Key::variable).collect(Collectors.toCollection(TreeSet::new));
         for (String name : new TreeSet<>(environment.keySet())) {
-            String nearest =
-                    name.startsWith(Key.VARIABLE_PREFIX) && !known.contains(name) ? NearestName.typo(name, known) : "";
+            if (!name.startsWith(Key.VARIABLE_PREFIX) || known.contains(name) || isEmptyOrUsed(name)) {
+                continue;
+            }
+            String question = "the environment variable " + name + " has no effect; did you mean ";
+            for (String variable : known) {
+                if (isMistakeFor(name, variable)) {
+                    throw CommandFailure.usage(question + variable + "? Correct or unset it");
+                }
+            }
+            String nearest = NearestName.typo(name, known);
             if (!nearest.isEmpty()) {
-                Console.warning(
-                        command.commandLine().getErr(),
-                        "the environment variable " + name + " has no effect; did you mean " + nearest + "?");
+                Console.warning(command.commandLine().getErr(), question + nearest + "?");
             }
         }
+    }
+
+    /** A flag or the file may pass on the value of any variable. */
+    private boolean isEmptyOrUsed(String variable) {
+        String value = environment.getOrDefault(variable, "");
+        return value.isEmpty()
+                || Stream.concat(settings.stream(), secretFiles.values().stream())
+                        .anyMatch(setting -> setting.value().equals(value));
+    }
+
+    /** Every name of two letters, such as {@code IBID_CI}, is one letter away from many others on purpose. */
+    private static boolean isMistakeFor(String name, String known) {
+        return name.equals(known + "_FILE")
+                || (name.length() > Key.VARIABLE_PREFIX.length() + 2 && NearestName.isSlip(name, known));
     }
 }
