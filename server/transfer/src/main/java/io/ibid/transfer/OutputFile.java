@@ -1,5 +1,6 @@
 package io.ibid.transfer;
 
+import io.ibid.peer.disk.DurableFile;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.disk.FileOperations;
 import io.ibid.transfer.csv.CsvDocumentWriter.Destination;
@@ -38,7 +39,7 @@ final class OutputFile implements AutoCloseable {
     private final Writer writer;
 
     /**
-     * Opens the file.
+     * Opens the file. Only its owner can read a new one.
      *
      * @param replaces whether an existing file is replaced, keeping its permissions; otherwise it is an error
      */
@@ -52,6 +53,9 @@ final class OutputFile implements AutoCloseable {
         boolean isStream = Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file);
         this.target = !isStream && Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
         this.partial = isStream ? null : partialBeside(target);
+        if (partial != null) {
+            DurableFile.createOwnerOnly(partial);
+        }
         this.channel = FileChannel.open(
                 partial == null ? target : partial,
                 StandardOpenOption.WRITE,
