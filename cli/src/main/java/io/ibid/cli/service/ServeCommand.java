@@ -55,8 +55,8 @@ public final class ServeCommand implements Callable<Integer> {
             names = "--database-domain",
             paramLabel = "DOMAIN",
             description =
-                    "The host name ID.DOMAIN names the database ID, or gets 404. DOMAIN itself and all other names reach the main"
-                            + " database. Repeatable. Default: the first label of any host name counts, if a database has or had that id.")
+                    "The host name ID.DOMAIN names the database ID, or gets 404. DOMAIN itself reaches the main"
+ + " database. Repeatable. Default: host names select no database.")
     private List<String> databaseDomains = new ArrayList<>();
 
     @Mixin

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Finds the database that a {@code Host} header names. A mistyped name must not select the main database, since the
  * operator key would be accepted there too.
  *
- * <p>If domains are configured, a name below one of them selects a database or gets 404, and every other name is the
- * server's own. Without domains, the server cannot distinguish its own name from an unknown database's, so a first
- * label counts only if a database has that id, or once had it. Thread-safe.
+ * <p>Only a name below a configured domain selects a database. Every other name is the server's own, unless its first
+ * label is the id of a further database, present or dropped. Such a name gets 404, because its client probably means
+ * that database. Thread-safe.
  */
 public final class HostRouting {
     private static final Pattern DOMAIN = Pattern.compile("(?![0-9.]+$)[a-z0-9_-]+(\\.[a-z0-9_-]+)*");
@@ -69,21 +69,26 @@ public final class HostRouting {
      * @throws Rejection 404 if the database does not exist, 503 if it could not be opened
      */
     public @Nullable String resolve(@Nullable String host) {
-        String label = label(host);
-        if (label == null) {
-            return null;
+        String named = belowDomain(host);
+        if (named != null) {
+            String id = databases.resolveCurrent(named);
+            if (id == null) {
+                throw Failure.notFound("this server has no database " + named).rejection();
+            }
+            return id;
         }
-        String id = domains.isEmpty() ? databases.resolve(label) : databases.resolveCurrent(label);
-        if (id == null && !domains.isEmpty()) {
-            throw Failure.notFound("this server has no database " + label).rejection();
-        }
-        if (id == null && databases.dropsOf(label) > 0) {
-            throw Failure.notFound(
-                            "this server has no database " + label + " any more; if the host name is the server's own,"
-                                    + " name the database in the path, or start the server with --database-domain")
+        String label = labelOutsideDomains(host);
+        if (label != null && isOfFurtherDatabase(label)) {
+            throw Failure.notFound("this server has no database " + label + " at this host name; name the database in"
+                            + " the path, or start the server with --database-domain")
                     .rejection();
         }
-        return id;
+        return null;
+    }
+
+    private boolean isOfFurtherDatabase(String label) {
+        return !label.equalsIgnoreCase(databases.mainId())
+                && (databases.spellingOf(label) != null || databases.dropsOf(label) > 0);
     }
 
     /**
@@ -91,52 +96,65 @@ public final class HostRouting {
      * id.
      */
     public boolean isGuessed(@Nullable String host) {
-        return domains.isEmpty() && label(host) != null;
+        return labelOutsideDomains(host) != null;
     }
 
     /** Records that a client uses this host as a name of the server itself. */
     public void noteOwn(@Nullable String host) {
-        String label = domains.isEmpty() ? label(host) : null;
+        String label = labelOutsideDomains(host);
         if (label != null && ownLabels.size() < OWN_LABELS_MAX) {
             ownLabels.add(label);
         }
     }
 
     /**
-     * Checks that a new database would not capture requests for the main database.
+     * Checks that a new database would not block requests for the main database.
      *
      * @throws Rejection 409 if the id is the first label of this host, or of a host from {@link #noteOwn}
      */
     public void requireUnused(String id, @Nullable String host) {
         String label = id.toLowerCase(Locale.ROOT);
-        boolean isUsed = label.equals(label(host)) || ownLabels.contains(label);
-        if (domains.isEmpty() && isUsed && databases.spellingOf(id) == null && databases.dropsOf(id) == 0) {
+        boolean isUsed = label.equals(labelOutsideDomains(host)) || ownLabels.contains(label);
+        if (isUsed && databases.spellingOf(id) == null && databases.dropsOf(id) == 0) {
             throw Failure.conflict(
                             "cannot create the database " + id
                                     + ": clients reach the main database by a host name that begins with " + label
-                                    + ", and it would get their requests; choose another id, or start the server with --database-domain")
+                                    + ", which would then get 404; choose another id, or give that host name to --database-domain")
                     .rejection();
         }
     }
 
-    /** Returns the part of a host that may be the id of a database, or null. */
-    private @Nullable String label(@Nullable String host) {
+    /** Returns the part of a host before a configured domain, or null if it is not below one. */
+    private @Nullable String belowDomain(@Nullable String host) {
+        String name = nameOf(host);
+        String domain = name == null ? null : domainOf(name);
+        return name == null || domain == null || name.equals(domain)
+                ? null
+                : name.substring(0, name.length() - domain.length() - 1);
+    }
+
+    /** Returns the first label of a host that belongs to no configured domain, or null. */
+    private @Nullable String labelOutsideDomains(@Nullable String host) {
+        String name = nameOf(host);
+        return name == null || domainOf(name) != null || name.equals("localhost") ? null : before('.', name);
+    }
+
+    private @Nullable String domainOf(String name) {
+        for (String domain : domains) {
+            if (name.equals(domain) || name.endsWith("." + domain)) {
+                return domain;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the normalized name in a {@code Host} header, or null for an IP address. */
+    private static @Nullable String nameOf(@Nullable String host) {
         if (host == null || host.startsWith("[")) {
             return null;
         }
         String name = normalize(before(':', host));
-        if (domains.isEmpty()) {
-            return name.equals("localhost") || isIpv4(name) ? null : before('.', name);
-        }
-        for (String domain : domains) {
-            if (name.equals(domain)) {
-                return null;
-            }
-            if (name.endsWith("." + domain)) {
-                return name.substring(0, name.length() - domain.length() - 1);
-            }
-        }
-        return null;
+        return isIpv4(name) ? null : name;
     }
 
     private static boolean isIpv4(String name) {

@@ -64,15 +64,14 @@ final class Forwarding implements Filter {
      * Resolves the host name again with a fresh list of databases. A server that has missed a creation treats the new
      * database's host name as its own. The main database then rejects every credential except the operator key, so only
      * a request with that key needs the costly refresh.
+     *
+     * @throws io.ibid.server.http.Rejection 404 if the host name begins with the id of a database
      */
     private void resolveHostAgain(Exchange exchange) {
         String host = exchange.header(HeaderNames.HOST);
         if (!exchange.namesDatabase() && databases.hosts().isGuessed(host) && isOperator.test(exchange)) {
             databases.refresh();
-            String id = databases.hosts().resolve(host);
-            if (id != null) {
-                exchange.nameDatabase(id);
-            }
+            databases.hosts().resolve(host);
         }
     }
 

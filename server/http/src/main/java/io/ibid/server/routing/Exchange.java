@@ -147,12 +147,6 @@ public final class Exchange {
         database = null;
     }
 
-    /** In a cluster, records that the host name selects this database, of which the server has only now learned. */
-    public void nameDatabase(String id) {
-        target = target.naming(id);
-        routeTo(id);
-    }
-
     /** In a cluster, sets the request's database, which this server leads. */
     public void serveFrom(HostedDatabase led) {
         database = led;

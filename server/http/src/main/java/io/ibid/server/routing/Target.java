@@ -71,10 +71,6 @@ record Target(
         return "nothing is served at " + path;
     }
 
-    Target naming(String id) {
-        return new Target(segments, routes, id, hasDatabaseInPath, problem);
-    }
-
     @Nullable
     Route route(Method method) {
         Method wanted = method.equals(Method.HEAD) ? Method.GET : method;

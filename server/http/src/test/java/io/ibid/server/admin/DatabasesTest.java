@@ -49,7 +49,7 @@ final class DatabasesTest {
 
     @BeforeEach
     void start() {
-        server = new RealServer(data);
+        server = new RealServer(data, options -> options.databaseDomains(List.of("db.test")));
     }
 
     @AfterEach
@@ -137,7 +137,7 @@ final class DatabasesTest {
         create("127");
         run("", insert("of-demo"));
         run("/shop", insert("of-shop"));
-        assertThat(selectAt("Shop.example.com:443", "")).contains("of-shop").doesNotContain("of-demo");
+        assertThat(selectAt("Shop.db.test:443", "")).contains("of-shop").doesNotContain("of-demo");
         assertThat(selectAt("shop.example.com", "/demo")).contains("of-demo").doesNotContain("of-shop");
         assertThat(selectAt("www.example.com", "")).contains("of-demo");
         assertThat(selectAt("127.0.0.1:4080", "")).contains("of-demo");

@@ -42,11 +42,21 @@ class HostRoutingTest {
     }
 
     @Test
-    void the_host_name_of_a_dropped_database_reaches_nothing_until_it_is_created_again() throws IOException {
+    void without_a_domain_the_host_name_of_a_database_reaches_nothing() throws IOException {
+        try (RealServer server = new RealServer(folder)) {
+            create(server, "sync.example.com", "Shop");
+            assertThat(send(server, "shop.example.com", "GET /api/v5/whoami", "\r\n"))
+                    .startsWith("HTTP/1.1 404")
+                    .contains("--database-domain");
+            assertThat(reached(server, "demo.example.com")).isEqualTo("demo");
+        }
+    }
+
+    @Test
+    void the_host_name_of_a_dropped_database_reaches_nothing() throws IOException {
         try (RealServer server = new RealServer(folder)) {
             server.execute("INSERT INTO orders DOCUMENTS ({'_id': 1})");
             create(server, "sync.example.com", "Shop");
-            assertThat(reached(server, "shop.example.com")).isEqualTo("Shop");
             server.call("DELETE", "/api/v5/databases/shop", null);
             assertThat(post(
                             server,
@@ -69,9 +79,6 @@ class HostRoutingTest {
                     .contains("no database shop");
             assertThat(send(server, "shop.example.com", "GET /demo/api/v5/whoami", "\r\n"))
                     .startsWith("HTTP/1.1 200");
-
-            assertThat(create(server, "shop.example.com", "shop")).startsWith("HTTP/1.1 201");
-            assertThat(reached(server, "shop.example.com")).isEqualTo("shop");
         }
     }
 
@@ -114,15 +121,15 @@ class HostRoutingTest {
             for (String own : List.of(
                     "sync.example.com",
                     "example.com:443",
-                    "sync.other.com",
-                    "sync.myexample.com",
+                    "www.other.com",
+                    "www.myexample.com",
                     "[::1]:80",
                     "10.0.0.1")) {
                 assertThat(reached(server, own)).as(own).isEqualTo("demo");
             }
             assertThat(reached(server, "SYNC.sync.example.com.:443")).isEqualTo("sync");
             assertThat(reached(server, "demo.example.com")).isEqualTo("demo");
-            for (String unknown : List.of("shpo.example.com", "sync.eu.example.com", ".example.com")) {
+            for (String unknown : List.of("sync.other.com", "shpo.example.com", "sync.eu.example.com", ".example.com")) {
                 assertThat(reached(server, unknown)).as(unknown).isEqualTo("404");
             }
         }

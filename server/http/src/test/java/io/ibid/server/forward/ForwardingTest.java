@@ -330,7 +330,7 @@ class ForwardingTest {
         leader.call("POST", "/api/v5/databases", "{'id':'named'}");
         try (RawConnection connection = new RawConnection(leader.server.port())) {
             connection.send(
-                    "GET /api/v5/whoami HTTP/1.1\r\nHost: named.example.test\r\nAuthorization: " + KEY + "\r\n\r\n");
+                    "GET /api/v5/whoami HTTP/1.1\r\nHost: named.db.test\r\nAuthorization: " + KEY + "\r\n\r\n");
             assertThat(connection.response()).contains("\"named\"");
         }
         leader.call("DELETE", "/api/v5/databases/named", "");

@@ -382,7 +382,7 @@ class LeaderChangeTest {
         try (RawConnection client = new RawConnection(front.server.port())) {
             client.send("POST /api/v5/store/execute HTTP/1.1\r\nHost: shop.example.test\r\nAuthorization: " + KEY
                     + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body);
-            assertThat(client.response()).startsWith("HTTP/1.1 503").contains("does not know the database shop");
+            assertThat(client.response()).startsWith("HTTP/1.1 404").contains("no database shop");
         }
         assertThat(orders()).isZero();
     }
@@ -396,10 +396,6 @@ class LeaderChangeTest {
         String request = "POST /api/v5/store/execute HTTP/1.1\r\nHost: shop.example.test\r\nAuthorization: " + KEY
                 + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
         try (RawConnection client = new RawConnection(leader.server.port())) {
-            assertThat(client.send(request).response()).startsWith("HTTP/1.1 200");
-            assertThat(FakeCluster.count(cluster.database("shop"), "orders")).isOne();
-
-            front.call("DELETE", "/api/v5/databases/shop", "");
             assertThat(client.send(request).response()).startsWith("HTTP/1.1 404");
         }
         assertThat(orders()).isZero();
