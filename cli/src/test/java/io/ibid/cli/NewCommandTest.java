@@ -87,6 +87,20 @@ class NewCommandTest {
     }
 
     @Test
+    void each_app_has_secrets_of_its_own() throws IOException {
+        write("ibid/examples/wheel/server.yaml", "api-key: my-first-api-key\ndev-token: open-sesame\n");
+        write("ibid/examples/wheel/login.txt", "dev-token: open-sesame");
+        create("one", "wheel").output();
+        create("other", "wheel").output();
+
+        List<String> secrets = Files.readAllLines(work.resolve("one/server.yaml"));
+        assertThat(secrets)
+                .doesNotContain("api-key: my-first-api-key", "dev-token: open-sesame")
+                .doesNotContainAnyElementsOf(Files.readAllLines(work.resolve("other/server.yaml")))
+                .contains(Files.readString(work.resolve("one/login.txt")));
+    }
+
+    @Test
     void a_link_stays_inside_the_app_or_becomes_text() {
         create("app", "wheel").output();
 

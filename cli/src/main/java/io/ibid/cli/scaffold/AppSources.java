@@ -1,5 +1,8 @@
 package io.ibid.cli.scaffold;
 
+import java.util.UUID;
+import java.security.SecureRandom;
+import io.ibid.server.auth.ApiKey;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.File;
@@ -27,6 +30,13 @@ final class AppSources {
     private static final Pattern LINK =
             Pattern.compile("(?s)```.*?```|\\[(?<text>[^]\\[]+)]\\((?<file>[\\w./-]+)(?<anchor>(?:#[^)\\s]*)?)\\)");
 
+    /** The secrets of the examples, which are published. An app gets its own instead. */
+    private static final String EXAMPLE_KEY = "my-first-api-key";
+
+    private static final String EXAMPLE_TOKEN = "open-sesame";
+
+    private final String operatorKey = ApiKey.generate(new SecureRandom());
+    private final String token = UUID.randomUUID().toString();
     private final Template template;
     private final String appName;
 
@@ -59,7 +69,7 @@ final class AppSources {
                     .replaceAll(link -> Matcher.quoteReplacement(relink(link, source, destination)));
         }
         if (source.startsWith(template.folder())) {
-            content = content.replace(Template.APP_NAME, appName);
+            content = content.replace(EXAMPLE_KEY, operatorKey).replace(EXAMPLE_TOKEN, token).replace(Template.APP_NAME, appName);
         }
         return content.getBytes(ISO_8859_1);
     }

@@ -61,9 +61,12 @@ class TemplatesTest {
 
         for (String shared : List.of("schema.dql", "server.yaml")) {
             assertThat(example.resolve(shared)).isSymbolicLink();
-            assertThat(app.resolve(shared))
-                    .hasSameBinaryContentAs(EXAMPLES.resolve("shared").resolve(shared));
         }
+        assertThat(app.resolve("schema.dql")).hasSameBinaryContentAs(EXAMPLES.resolve("shared/schema.dql"));
+        assertThat(app.resolve("server.yaml"))
+                .content()
+                .contains("database: tasks", "api-key: ", "dev-token: ")
+                .doesNotContain("my-first-api-key", "open-sesame");
         assertThat(app.resolve(".gitignore")).content().contains("ditto-");
         assertThat(linksOfReadme(app))
                 .hasSameSizeAs(linksOfReadme(example))
