@@ -207,11 +207,16 @@ class ConfigurationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"IBID_OPERATOR_KY, IBID_OPERATOR_KEY", "IBID_ARCHIV, IBID_ARCHIVE", "IBID_ENCRYPTION_KEY_FILE, IBID_ENCRYPTION_KEY"})
+    @CsvSource({
+        "IBID_OPERATOR_KY, IBID_OPERATOR_KEY",
+        "IBID_ARCHIV, IBID_ARCHIVE",
+        "IBID_ENCRYPTION_KEY_FILE, IBID_ENCRYPTION_KEY"
+    })
     void a_misspelled_variable_stops_the_start(String written, String meant) {
         environment.put(written, SECRET);
         assertThat(rejection("serve", "--data", "d"))
-                .startsWith("error: the environment variable " + written + " has no effect; did you mean " + meant + "?");
+                .startsWith(
+                        "error: the environment variable " + written + " has no effect; did you mean " + meant + "?");
     }
 
     @Test

@@ -1,19 +1,19 @@
 package io.ibid.cli.scaffold;
 
-import java.util.UUID;
-import java.security.SecureRandom;
-import io.ibid.server.auth.ApiKey;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ibid.server.auth.ApiKey;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -69,7 +69,9 @@ final class AppSources {
                     .replaceAll(link -> Matcher.quoteReplacement(relink(link, source, destination)));
         }
         if (source.startsWith(template.folder())) {
-            content = content.replace(EXAMPLE_KEY, operatorKey).replace(EXAMPLE_TOKEN, token).replace(Template.APP_NAME, appName);
+            content = content.replace(EXAMPLE_KEY, operatorKey)
+                    .replace(EXAMPLE_TOKEN, token)
+                    .replace(Template.APP_NAME, appName);
         }
         return content.getBytes(ISO_8859_1);
     }

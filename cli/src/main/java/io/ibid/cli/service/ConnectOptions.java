@@ -1,6 +1,5 @@
 package io.ibid.cli.service;
 
-import java.util.Optional;
 import io.ibid.cli.admin.SubscriptionsCommand;
 import io.ibid.cli.config.Configuration;
 import io.ibid.cli.config.Secret;
@@ -22,6 +21,7 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -179,7 +179,8 @@ final class ConnectOptions {
             for (ServerAddress server : servers) {
                 // The default token opens this user's own servers, so no other machine gets it.
                 Supplier<Optional<String>> token = isLocal(server) ? localToken : () -> Optional.ofNullable(givenToken);
-                Supplier<Logins.Secret> byToken = () -> new Logins.Secret(Logins.DEVELOPMENT, token.get().orElse(NO_TOKEN));
+                Supplier<Logins.Secret> byToken =
+                        () -> new Logins.Secret(Logins.DEVELOPMENT, token.get().orElse(NO_TOKEN));
                 logins.use(server, byProvider == null ? byToken : byProvider);
             }
         };

@@ -46,7 +46,7 @@ final class LoginOptions {
             paramLabel = "PROVIDER=ID",
             description =
                     "A database that the provider's webhook serves, or * for all if the webhook checks databaseID. Repeatable."
- + " Default: the main database.")
+                            + " Default: the main database.")
     private List<String> webhookDatabases = new ArrayList<>();
 
     @Option(
@@ -104,7 +104,7 @@ final class LoginOptions {
             names = "--dev-token",
             paramLabel = "T",
             description = "The token of development logins, which have every right. Default: without a provider,"
- + " the one that the first start generates in ~/.ibid/dev-token.")
+                    + " the one that the first start generates in ~/.ibid/dev-token.")
     @Secret
     private @Nullable String devToken;
 

@@ -46,7 +46,8 @@ public final class PeerCommand implements Callable<Integer> {
     @Option(
             names = "--dev-token",
             paramLabel = "T",
-            description = "Development token for logging in to the --connect servers. Default: on this machine, the one in ~/.ibid/dev-token.")
+            description =
+                    "Development token for logging in to the --connect servers. Default: on this machine, the one in ~/.ibid/dev-token.")
     @Secret
     private @Nullable String devToken;
 

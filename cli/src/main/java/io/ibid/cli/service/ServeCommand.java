@@ -1,7 +1,6 @@
 package io.ibid.cli.service;
 
 import io.ibid.cli.options.Address;
-import io.ibid.cli.terminal.Console;
 import io.ibid.cluster.archive.ArchiveSettings;
 import io.ibid.cluster.feed.KafkaSinkType;
 import io.ibid.cluster.node.ClusterNode;
@@ -54,9 +53,8 @@ public final class ServeCommand implements Callable<Integer> {
     @Option(
             names = "--database-domain",
             paramLabel = "DOMAIN",
-            description =
-                    "The host name ID.DOMAIN names the database ID, or gets 404. DOMAIN itself reaches the main"
- + " database. Repeatable. Default: host names select no database.")
+            description = "The host name ID.DOMAIN names the database ID, or gets 404. DOMAIN itself reaches the main"
+                    + " database. Repeatable. Default: host names select no database.")
     private List<String> databaseDomains = new ArrayList<>();
 
     @Mixin
@@ -115,7 +113,9 @@ public final class ServeCommand implements Callable<Integer> {
     }
 
     private ServerOptions withDefaultToken(ServerOptions server) {
-        return namesLogins(server) ? server : server.defaultToken(UserToken.ofThisProcess().provide());
+        return namesLogins(server)
+                ? server
+                : server.defaultToken(UserToken.ofThisProcess().provide());
     }
 
     /** Keeps the peer port of a server without any option for logins on this machine. */

@@ -1,6 +1,5 @@
 package io.ibid.cli.service;
 
-import java.nio.file.Files;
 import io.ibid.cli.options.Address;
 import io.ibid.cli.terminal.Console;
 import io.ibid.peer.disk.DurableFile;
@@ -14,6 +13,7 @@ import io.ibid.transfer.message.FileErrors;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;

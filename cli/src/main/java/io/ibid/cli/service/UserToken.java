@@ -1,11 +1,9 @@
 package io.ibid.cli.service;
 
-import io.ibid.cli.terminal.Console;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.server.auth.ApiKey;
 import io.ibid.transfer.message.FileErrors;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

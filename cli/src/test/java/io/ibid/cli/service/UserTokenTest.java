@@ -20,12 +20,14 @@ class UserTokenTest {
         String generated = token.provide();
         assertThat(token.provide()).isEqualTo(generated);
         assertThat(token.find()).contains(generated);
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(token.file()))).isEqualTo("rw-------");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(token.file())))
+                .isEqualTo("rw-------");
     }
 
     @Test
     void without_a_usable_file_nobody_knows_the_token() throws IOException {
-        UserToken token = new UserToken(Files.createFile(home.resolve("occupied")).resolve("dev-token"));
+        UserToken token =
+                new UserToken(Files.createFile(home.resolve("occupied")).resolve("dev-token"));
         assertThat(token.provide()).isNotEqualTo(token.provide());
         assertThat(token.find()).isEmpty();
     }

@@ -251,8 +251,10 @@ final class Features {
 
     private void addSync() {
         String defaultToken = options.defaultToken();
-IdentityProviders ofServer = defaultToken != null ? IdentityProviders.ofDefaultToken(defaultToken) : new IdentityProviders(
-                options.providers(), options.developmentToken(), !TlsChoice.isExposed(options.host()));
+        IdentityProviders ofServer = defaultToken != null
+                ? IdentityProviders.ofDefaultToken(defaultToken)
+                : new IdentityProviders(
+                        options.providers(), options.developmentToken(), !TlsChoice.isExposed(options.host()));
         PerDatabase<DatabaseProviders> providers = databases.attach(database -> new DatabaseProviders(
                 database, ofServer, database.id().equals(databases.mainId()), options.providerTimeout()));
         Supplier<Collection<String>> releases = cluster == null ? List::of : cluster.cluster()::releases;

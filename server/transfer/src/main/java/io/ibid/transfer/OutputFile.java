@@ -1,7 +1,7 @@
 package io.ibid.transfer;
 
-import io.ibid.peer.disk.DurableFile;
 import io.ibid.core.env.Logs;
+import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.disk.FileOperations;
 import io.ibid.transfer.csv.CsvDocumentWriter.Destination;
 import io.ibid.transfer.file.FileName;

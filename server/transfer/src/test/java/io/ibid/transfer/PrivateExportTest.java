@@ -16,6 +16,7 @@ class PrivateExportTest {
         try (OutputFile output = new OutputFile(file, /* replaces= */ false)) {
             output.commit();
         }
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
     }
 }

@@ -1,10 +1,9 @@
 package io.ibid.acceptance.commands;
 
-import java.nio.file.attribute.PosixFilePermissions;
-import io.ibid.acceptance.processes.Child;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Launched;
+import io.ibid.acceptance.processes.Child;
 import io.ibid.cli.Main;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
@@ -16,6 +15,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -155,12 +155,15 @@ class ServeProcessTest {
 
     @Test
     void a_generated_key_goes_into_a_private_file_and_not_into_the_log() throws Exception {
-        try (Child server = Child.start("server", folder, "serve", "--data", data(), "--http=127.0.0.1:0", "--peer=127.0.0.1:0")) {
+        try (Child server =
+                Child.start("server", folder, "serve", "--data", data(), "--http=127.0.0.1:0", "--peer=127.0.0.1:0")) {
             Path file = Path.of(data(), "demo.operator-key");
             String key = Files.readString(file).strip();
             assertThat(server.log()).contains(file.toString()).doesNotContain(key);
-            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo("rw-------");
-            assertThat(run(new StringWriter(), "status", "--url", server.url().toString(), "--api-key", key)).isZero();
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                    .isEqualTo("rw-------");
+            assertThat(run(new StringWriter(), "status", "--url", server.url().toString(), "--api-key", key))
+                    .isZero();
         }
     }
 

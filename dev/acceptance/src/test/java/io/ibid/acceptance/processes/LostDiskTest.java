@@ -1,9 +1,9 @@
 package io.ibid.acceptance.processes;
 
-import io.ibid.cli.service.UserToken;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.cli.Main;
+import io.ibid.cli.service.UserToken;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;

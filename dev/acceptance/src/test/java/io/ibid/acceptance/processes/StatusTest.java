@@ -141,7 +141,8 @@ class StatusTest {
             Child server = team.server("server", "--dev-token", "right");
             String url = server.http().uri("/").toString();
             Child neighbour = team.peer("neighbour", "--subscribe", "SELECT * FROM cars");
-            Child peer = team.peer("peer", "--connect", neighbour.peerAddress(), "--connect", url, "--dev-token", "wrong");
+            Child peer =
+                    team.peer("peer", "--connect", neighbour.peerAddress(), "--connect", url, "--dev-token", "wrong");
             // The wire repeats the key for each field, so that this small document does not fit into a message.
             String fields = IntStream.range(0, 20_000)
                     .mapToObj(i -> "'f" + i + "': true")

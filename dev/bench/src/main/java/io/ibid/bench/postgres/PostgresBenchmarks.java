@@ -1,7 +1,5 @@
 package io.ibid.bench.postgres;
 
-import io.ibid.bench.server.Load;
-import io.ibid.runtime.login.Logins;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Better;
@@ -10,10 +8,12 @@ import io.ibid.bench.Measurement;
 import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
 import io.ibid.bench.StoreVariant;
+import io.ibid.bench.server.Load;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.testbed.ClusterFailure;
 import io.ibid.testbed.Fields;

@@ -1,8 +1,5 @@
 package io.ibid.peer.transport;
 
-import io.ibid.peer.transport.tls.TokenProof;
-import java.util.Optional;
-import java.util.function.Supplier;
 import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 
 import io.ibid.core.env.ConnectionFailure;
@@ -42,6 +39,7 @@ import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.peer.transport.tls.ServerTrust;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.peer.transport.tls.Tls;
+import io.ibid.peer.transport.tls.TokenProof;
 import io.ibid.peer.transport.tls.TunnelTls;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.LoginHost;
@@ -58,6 +56,7 @@ import java.security.KeyPair;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -66,6 +65,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -39,11 +39,15 @@ public final class IdentityProviders {
     public static IdentityProviders ofDefaultToken(String token) {
         DevelopmentLogins development =
                 DevelopmentLogins.ofServer(token, /* hasProviders= */ false, /* isLoopback= */ false);
-        return new IdentityProviders(Map.of(), development, /* requiresCredentials= */ false, /* isTokenDefault= */ true);
+        return new IdentityProviders(
+                Map.of(), development, /* requiresCredentials= */ false, /* isTokenDefault= */ true);
     }
 
     private IdentityProviders(
-            Map<String, IdentityProvider> byName, DevelopmentLogins development, boolean requiresCredentials, boolean isTokenDefault) {
+            Map<String, IdentityProvider> byName,
+            DevelopmentLogins development,
+            boolean requiresCredentials,
+            boolean isTokenDefault) {
         this.isTokenDefault = isTokenDefault;
         this.byName = byName;
         this.development = development;
@@ -77,14 +81,15 @@ public final class IdentityProviders {
                 all,
                 usesServersToken ? development : DevelopmentLogins.ofDatabase(ownToken),
                 requiresCredentials || !own.isEmpty(),
- /* isTokenDefault= */ false);
+                /* isTokenDefault= */ false);
     }
 
     /** Returns the server's logins for a further database, which the server's development token does not open. */
     IdentityProviders withoutToken() {
         return development.token() == null
                 ? this
-                : new IdentityProviders(byName, DevelopmentLogins.ofDatabase(null), requiresCredentials, /* isTokenDefault= */ false);
+                : new IdentityProviders(
+                        byName, DevelopmentLogins.ofDatabase(null), requiresCredentials, /* isTokenDefault= */ false);
     }
 
     /** Returns whether the server or the database has a provider, so that no peer may sync without a credential. */

@@ -261,7 +261,7 @@ final class DatabasesTest {
         start();
         assertThat(run("", SELECT)).startsWith("200");
         assertThat(run("/lost", SELECT)).startsWith("503");
-        assertThat(selectAt("lost.example.com", "")).startsWith("HTTP/1.1 503 ");
+        assertThat(selectAt("lost.db.test", "")).startsWith("HTTP/1.1 503 ");
         assertThat(list()).contains("is missing");
         assertThat(drop("lost")).startsWith("200").contains("warning", "SELECT pg_drop_replication_slot(");
         assertThat(list()).doesNotContain("lost");

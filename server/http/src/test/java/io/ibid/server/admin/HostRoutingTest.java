@@ -129,7 +129,8 @@ class HostRoutingTest {
             }
             assertThat(reached(server, "SYNC.sync.example.com.:443")).isEqualTo("sync");
             assertThat(reached(server, "demo.example.com")).isEqualTo("demo");
-            for (String unknown : List.of("sync.other.com", "shpo.example.com", "sync.eu.example.com", ".example.com")) {
+            for (String unknown :
+                    List.of("sync.other.com", "shpo.example.com", "sync.eu.example.com", ".example.com")) {
                 assertThat(reached(server, unknown)).as(unknown).isEqualTo("404");
             }
         }

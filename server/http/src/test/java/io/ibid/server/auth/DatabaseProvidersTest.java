@@ -83,8 +83,7 @@ final class DatabaseProvidersTest {
     @Test
     void own_providers_replace_the_servers_until_the_last_is_deleted() throws Exception {
         assertThat(status("shop", "shops", "t")).isEqualTo(200);
-        assertThat(set("shop", webhook("staff")).body())
-                .contains("shops no longer serves");
+        assertThat(set("shop", webhook("staff")).body()).contains("shops no longer serves");
         server.close();
         startServer();
 

@@ -1,9 +1,9 @@
 package io.ibid.server.auth;
 
-import io.ibid.core.value.Json;
 import static io.ibid.runtime.login.Logins.DEVELOPMENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -44,7 +44,11 @@ class DefaultTokenTest {
     }
 
     private void dialPeerPort(String token) {
-        peer.execute("INSERT INTO salaries DOCUMENTS ({'_id': 'of the peer'})", Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
+        peer.execute(
+                        "INSERT INTO salaries DOCUMENTS ({'_id': 'of the peer'})",
+                        Value.Struct.EMPTY,
+                        ExecuteOptions.STANDARD)
+                .close();
         peer.subscribe("SELECT * FROM salaries", Value.Struct.EMPTY);
         peer.sync().presentToken(() -> Optional.ofNullable(token));
         peer.sync().start(List.of(), server.database.sync().listening());
@@ -52,7 +56,10 @@ class DefaultTokenTest {
 
     private String onPeer(String statement) {
         try (var result = peer.execute(statement, Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
-            return result.rest().stream().map(row -> Json.write(row.value())).toList().toString();
+            return result.rest().stream()
+                    .map(row -> Json.write(row.value()))
+                    .toList()
+                    .toString();
         }
     }
 

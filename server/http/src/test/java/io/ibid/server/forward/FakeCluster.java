@@ -76,7 +76,8 @@ final class FakeCluster implements AutoCloseable {
     }
 
     Node start(Consumer<ServerOptions> configure) throws IOException {
-        ServerOptions options = new ServerOptions("127.0.0.1", 0).operatorKey(RealServer.KEY).databaseDomains(List.of("db.test"));
+        ServerOptions options =
+                new ServerOptions("127.0.0.1", 0).operatorKey(RealServer.KEY).databaseDomains(List.of("db.test"));
         configure.accept(options);
         Node node = new Node(data.resolve("server" + nodes.size()));
         node.server = Server.start(node, options);

@@ -329,8 +329,7 @@ class ForwardingTest {
     void the_host_name_names_the_database() throws IOException {
         leader.call("POST", "/api/v5/databases", "{'id':'named'}");
         try (RawConnection connection = new RawConnection(leader.server.port())) {
-            connection.send(
-                    "GET /api/v5/whoami HTTP/1.1\r\nHost: named.db.test\r\nAuthorization: " + KEY + "\r\n\r\n");
+            connection.send("GET /api/v5/whoami HTTP/1.1\r\nHost: named.db.test\r\nAuthorization: " + KEY + "\r\n\r\n");
             assertThat(connection.response()).contains("\"named\"");
         }
         leader.call("DELETE", "/api/v5/databases/named", "");

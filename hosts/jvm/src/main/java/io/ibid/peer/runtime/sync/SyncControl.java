@@ -1,6 +1,5 @@
 package io.ibid.peer.runtime.sync;
 
-import java.util.Optional;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.PeerKey;
@@ -47,6 +46,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;

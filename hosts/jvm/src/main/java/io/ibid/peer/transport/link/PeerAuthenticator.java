@@ -1,6 +1,5 @@
 package io.ibid.peer.transport.link;
 
-import java.util.function.Supplier;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.peer.transport.login.BlockingLogins;
@@ -19,6 +18,7 @@ import io.ibid.runtime.link.ServerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,5 @@
 package io.ibid.peer.transport.tls;
 
-import java.security.MessageDigest;
 import static io.ibid.core.threshold.TransportThreshold.CERTIFICATE_CLOCK_SKEW_MS;
 
 import io.ibid.core.auth.Grant;
@@ -11,6 +10,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.ByteWriter;
 import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
