@@ -52,7 +52,7 @@ public final class UndoCommand extends ResourceCommand {
                     "The last commit of the span, or a time after it. --apply needs it. Default: the newest commit.")
     private @Nullable String to;
 
-    @Option(names = "--collection", paramLabel = "NAME", description = "Undo only in this collection. Repeatable.")
+    @Option(names = "--collection", paramLabel = "NAME", description = "Undo only in this collection. Repeatable. Default: all that no set of a permission reads.")
     private List<String> collections = new ArrayList<>();
 
     @Option(
@@ -114,12 +114,6 @@ public final class UndoCommand extends ResourceCommand {
         String failure = shown.failure();
         if (failure != null) {
             throw CommandFailure.failure(failure);
-        }
-        if (UndoReport.number(report, "changed") > 0) {
-            Console.warning(
-                    err(),
-                    "an undo also takes back the removals of memberships in its span. If sets read one of"
-                            + " these collections, leave it out with --collection, or repeat the removals");
         }
     }
 

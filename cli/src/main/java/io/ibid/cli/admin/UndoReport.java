@@ -65,7 +65,9 @@ final class UndoReport {
 
     String text() {
         if (number(span, "commits") == 0 && rows("collections").isEmpty()) {
-            return "no commit in this span has changed a document of the selected collections";
+            lines.add("no commit in this span has changed a document of the selected collections");
+            addSkippedMemberships();
+            return String.join(System.lineSeparator(), lines);
         }
         addCommits();
         addExamples();
@@ -130,13 +132,20 @@ final class UndoReport {
     private void addRemarks() {
         names("refused").forEach(name -> lines.add(name + ": refused"));
         names("unselectedChildren")
-                .forEach(name -> lines.add(name + ": left out by --collection, although the deletion cascades to it"));
+                .forEach(name -> lines.add(name + ": left out, although the deletion cascades to it"));
+        addSkippedMemberships();
         names("memberships")
                 .forEach(name -> lines.add(name + ": permissions depend on it, so removed members can regain access."
-                        + " Leave it out with --collection, or repeat the intended removals"));
+                        + " Repeat the intended removals"));
         addRemark("insertions in the span, which stay", number(span, "inserted"));
         addRemark("evictions in the span, which stay", number(span, "evicted"));
         addRemark("attachments that the server has erased since", number(report, "erasedAttachments"));
+    }
+
+    private void addSkippedMemberships() {
+        names("skippedMemberships")
+                .forEach(name -> lines.add(name + ": left out, because permissions depend on it. To undo its changes"
+                        + " too, name it with --collection"));
     }
 
     private void addRemark(String what, long count) {

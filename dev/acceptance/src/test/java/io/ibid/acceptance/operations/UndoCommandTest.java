@@ -117,7 +117,7 @@ class UndoCommandTest {
     }
 
     @Test
-    void the_preview_names_the_collections_whose_return_gives_access() throws Exception {
+    void a_removed_member_returns_only_if_the_undo_names_the_collection() throws Exception {
         PermissionsTemplate template = PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse("""
                 {"sets": [{"name": "mine", "query": "SELECT product FROM members WHERE _id = :user"}],
                  "read": {"queriesByCollection": {"products": ["_id IN {{mine}}"]}}}"""));
@@ -129,12 +129,17 @@ class UndoCommandTest {
                 .awaitDurable(done -> login.record(core.writer(), core::published, () -> done.accept(null)));
         write(server.database, "INSERT INTO members DOCUMENTS ({'_id': 'dan', 'product': 1})");
         long mistake = write(server.database, "DELETE FROM products WHERE true");
-        write(server.database, "DELETE FROM members WHERE true");
+        long removal = write(server.database, "DELETE FROM members WHERE true");
+        String span = "--from " + mistake + " --to " + removal;
 
-        assertThat(undo(0, "--from " + mistake))
-                .contains("members: permissions depend")
-                .doesNotContain("products: permissions");
-        assertThat(undo(0, "--from " + mistake + " --collection products")).doesNotContain("permissions");
+        assertThat(undo(0, "--from " + removal)).contains("no commit", "members: left out");
+        assertThat(undo(0, span + " --collection products")).doesNotContain("permissions");
+        assertThat(undo(0, span + " --apply")).contains("members: left out").doesNotContain("products: left out");
+        assertThat(products(server.database)).isNotEmpty();
+        assertThat(rows(server.database, "SELECT * FROM members")).isEmpty();
+
+        assertThat(undo(0, span + " --collection members --apply")).contains("members: permissions depend");
+        assertThat(rows(server.database, "SELECT * FROM members")).hasSize(1);
     }
 
     @Test

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param from the state before the span
  * @param to the state after the span
- * @param collections empty for all
+ * @param collections empty for all but the skipped ones
+ * @param skippedMemberships the collections that sets read and that the request does not name
  * @param origins whose commits are mistaken. It is empty if the caller has not chosen, and may have {@link #ALL}
  * @param forced the connected collections that are undone although their rows may not return as they were
  * @param isApplied false for a preview
@@ -23,6 +24,7 @@ record UndoRequest(
         RestorePoint from,
         RestorePoint to,
         Set<String> collections,
+        Set<String> skippedMemberships,
         Set<String> origins,
         Set<String> forced,
         @Nullable Erased erased,
@@ -55,6 +57,7 @@ record UndoRequest(
                 first instanceof RestorePoint.Commit(long commit) ? new RestorePoint.Commit(commit - 1) : first,
                 last,
                 names(fields, "collections"),
+                Set.of(),
                 names(fields, "origins"),
                 names(fields, "force"),
                 erased(fields.optionalText("erasedAttachments")),
@@ -110,8 +113,14 @@ record UndoRequest(
         };
     }
 
+    /** Leaves out the memberships unless the request names them, since their return gives removed members access. */
+    UndoRequest skipping(Set<String> memberships) {
+        Set<String> skipped = collections.isEmpty() ? memberships : Set.of();
+        return new UndoRequest(from, to, collections, skipped, origins, forced, erased, isApplied);
+    }
+
     boolean selectsCollection(String name) {
-        return collections.isEmpty() || collections.contains(name);
+        return collections.isEmpty() ? !skippedMemberships.contains(name) : collections.contains(name);
     }
 
     boolean selectsOrigin(String origin) {

@@ -1,5 +1,6 @@
 package io.ibid.server.undo;
 
+import io.ibid.core.store.image.FirstArrivalTable;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -80,8 +81,10 @@ public final class UndoRun {
         this.patience = patience;
         this.database = database;
         this.archive = archive;
-        this.request = request;
-        this.summary = new SpanSummary(request);
+        try (Published state = database.published()) {
+            this.request = request.skipping(FirstArrivalTable.collectionsReadBySets(state.image()));
+        }
+        this.summary = new SpanSummary(this.request);
     }
 
     /**

@@ -317,6 +317,7 @@ final class Undoing {
                 .put("refused", texts(tables.objections().keySet()))
                 .put("unselectedChildren", texts(tables.unselectedChildren(effects::hasRestored)))
                 .put("memberships", texts(membershipCollections(effects)))
+                .put("skippedMemberships", texts(request.skippedMemberships()))
                 .put("unaccepted", unaccepted == null ? Value.NULL : Value.of(unaccepted))
                 .build();
     }

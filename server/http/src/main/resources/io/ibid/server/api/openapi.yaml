@@ -2170,7 +2170,7 @@ components:
       properties:
         from: {description: 'The first commit of the span as a number, or a time before it as a string with a zone.'}
         to: {description: 'The last commit, or a time after it. The default is the newest commit, but `apply` needs it.'}
-        collections: {type: array, items: {type: string}, description: The default is all.}
+        collections: {type: array, items: {type: string}, description: The default is all that no set of a login reads.}
         origins: {type: array, items: {type: string}, description: 'Whose commits are mistaken, or `all`. Needed if the span has several origins.'}
         force: {type: array, items: {type: string}, description: The connected collections to undo although their rows may not return as they were.}
         erasedAttachments: {type: string, enum: [restore, omit], description: Needed if the server has erased attachments that the mistake has removed.}
@@ -2234,6 +2234,7 @@ components:
         obstacle: {type: string, nullable: true, description: Why the request cannot be applied as it is.}
         refused: {type: array, items: {type: string}, description: The connected collections whose undo would not be right. `obstacle` has the reasons.}
         memberships: {type: array, items: {type: string}, description: The changed collections that the sets of logins read. Removed members can regain access.}
+        skippedMemberships: {type: array, items: {type: string}, description: The collections that are left out because sets read them. Name them to undo them.}
         unselectedChildren: {type: array, items: {type: string}, description: The collections to which a deletion cascades and that the request leaves out.}
         unaccepted: {type: string, nullable: true, description: The writes of an earlier run that PostgreSQL has not accepted. With `apply` they are an error.}
     SettingList:
