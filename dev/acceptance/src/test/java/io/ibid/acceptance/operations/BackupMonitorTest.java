@@ -68,6 +68,20 @@ class BackupMonitorTest {
     }
 
     @Test
+    void the_main_database_names_each_other_one_that_a_backup_has_left_out() throws Exception {
+        try (RunningServer server = startAt(NIGHT)) {
+            server.send("POST", "/api/v5/databases", KEY, "{\"id\": \"shop\"}");
+            server.send("POST", "/shop/api/v5/store/execute", KEY, "{\"statement\": \"INSERT INTO orders DOCUMENTS ({'_id': 1})\"}");
+
+            server.get("/demo/api/v5/backup", KEY);
+            assertThat(doctor(server)).startsWith("1 no_archive").contains("no backup has: shop.");
+
+            server.get("/api/v5/backup", KEY);
+            Wait.until(() -> doctor(server), report -> report.startsWith("0 All is well"));
+        }
+    }
+
+    @Test
     void no_fault_of_an_archive_leaves_all_well() throws Exception {
         StubArchive archive = new StubArchive();
         try (RunningServer server =

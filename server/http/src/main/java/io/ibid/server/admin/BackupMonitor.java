@@ -2,6 +2,7 @@ package io.ibid.server.admin;
 
 import static io.ibid.server.threshold.OperationsThreshold.ARCHIVE_LAG_MS;
 
+import io.ibid.server.routing.Role;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.diagnosis.Cause;
 import io.ibid.runtime.diagnosis.Finding;
@@ -149,7 +150,7 @@ public final class BackupMonitor {
                 archives == null ? null : archives.of(database).status();
         Stream<Finding> own = archive != null
                 ? findingsOf(archive)
-                : Stream.ofNullable(isSingleServer ? unprotected(database, backup) : null);
+                : isSingleServer ? Stream.concat(Stream.ofNullable(unprotected(database)), unprotectedOthers(exchange)) : Stream.empty();
         List<Finding> findings =
                 Stream.concat(own, findingsElsewhere.apply(database)).toList();
         Instant verified = archive == null ? null : archive.verification().time();
@@ -173,7 +174,27 @@ public final class BackupMonitor {
                         .build());
     }
 
-    private static @Nullable Finding unprotected(HostedDatabase database, LastBackup.@Nullable Entry backup) {
+    /** An operator who asks only the main database must learn what the others lack. Its keys do not see their names. */
+    private Stream<Finding> unprotectedOthers(Exchange exchange) {
+        if (!exchange.database().equals(databases.main())) {
+            return Stream.empty();
+        }
+        List<String> ids = databases.all().stream()
+                .filter(other -> !other.equals(exchange.database()) && unprotected(other) != null)
+                .map(HostedDatabase::id)
+                .sorted()
+                .toList();
+        String named = exchange.principal().role() == Role.OPERATOR ? String.join(", ", ids) : String.valueOf(ids.size());
+        return ids.isEmpty()
+                ? Stream.empty()
+                : Stream.of(new Finding(
+                        Cause.NO_ARCHIVE,
+                        "This server has no archive, and other databases have commits that no backup has: " + named
+                                + ". Only the operator key backs up all databases."));
+    }
+
+    private @Nullable Finding unprotected(HostedDatabase database) {
+        LastBackup.Entry backup = lastBackups.of(database).get();
         long commits = database.open().publishedCommit() - (backup == null ? 0 : backup.commit());
         if (commits <= 0) {
             return null;
