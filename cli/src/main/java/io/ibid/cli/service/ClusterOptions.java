@@ -2,6 +2,7 @@ package io.ibid.cli.service;
 
 import static io.ibid.server.threshold.OperationsThreshold.CONFIG_FILE_BYTES;
 
+import io.ibid.cluster.objects.ObjectStoreSettings;
 import io.ibid.cli.options.Address;
 import io.ibid.cli.options.KafkaConfigFile;
 import io.ibid.cli.options.S3Options;
@@ -98,7 +99,16 @@ final class ClusterOptions {
     /** Reads and checks the files, without connecting. */
     NodeOptions node(
             DatabaseOptions main, String name, NodeOptions.Upstream upstream, @Nullable ArchiveSettings archive) {
-        return new NodeOptions(kafka(), key(), main, name, objectStore.settings(), upstream, archive);
+        return new NodeOptions(kafka(), key(), main, name, objectStore(), upstream, archive);
+    }
+
+    private ObjectStoreSettings objectStore() {
+        ObjectStoreSettings settings = objectStore.settings();
+        if (settings == null) {
+            throw CommandFailure.usage("--kafka needs --object-store, a folder that all servers share or"
+                    + " s3://BUCKET[/PREFIX], which keeps the checkpoints and the large attachments");
+        }
+        return settings;
     }
 
     private KafkaSettings kafka() {

@@ -16,7 +16,7 @@ final class ObjectStoreOptions {
             names = "--object-store",
             paramLabel = "DIR|URL",
             description = "Where the cluster keeps checkpoints and attachments: a folder that all servers share, or"
-                    + " s3://BUCKET[/PREFIX]. Without it, the log is never trimmed and large attachments are refused.")
+                    + " s3://BUCKET[/PREFIX]. --kafka needs it.")
     private @Nullable String location;
 
     @Option(

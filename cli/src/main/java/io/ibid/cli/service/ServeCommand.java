@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
             "Serve a database: statements over HTTP, and sync with any number of peers.",
             "Once started, it prints one line: ready http=URL peer=HOST:PORT database=ID. SIGTERM and Ctrl-C stop it cleanly.",
             "Logs go to stderr. The HTTP port uses TLS unless its address is loopback.",
-            "With --kafka and --cluster-key, several servers replicate their databases and survive the loss of one."
+            "With --kafka, --cluster-key and --object-store, several servers replicate their databases and survive the loss of one."
         },
         footerHeading = "%nExample:%n",
         footer = "  ./ibid serve --data /var/lib/ibid --http 127.0.0.1:4080 --peer 127.0.0.1:4040")

@@ -61,6 +61,11 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void a_cluster_needs_an_object_store() throws IOException {
+        assertThat(refusal(BROKER, key(32))).contains("--kafka needs --object-store");
+    }
+
+    @Test
     void the_options_of_a_cluster_need_kafka() throws IOException {
         for (String option : new String[] {key(32), "--kafka-config=x", "--cluster-address=a:1", "--object-store=x"}) {
             assertThat(refusal(option)).contains(option.substring(0, option.indexOf('=')), "only be used with --kafka");

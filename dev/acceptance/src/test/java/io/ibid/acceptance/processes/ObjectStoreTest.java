@@ -151,7 +151,6 @@ class ObjectStoreTest {
             single.kill();
 
             assertThat(refusal(team.data("single"), cluster)).contains("the cluster already has a database demo");
-            assertThat(refusal(team.data("empty"), storeless)).contains("start this server with --object-store");
             assertThat(refusal(team.data("empty"), with(storeless, List.of("--object-store=" + folder.resolve("own")))))
                     .contains("is not this cluster's");
             team.awaitCount(team.server("single"), NOTES, 1);
@@ -160,29 +159,10 @@ class ObjectStoreTest {
 
     @Test
     @Tag("long")
-    void a_cluster_without_a_store_says_so_gets_the_attachment_with_one_and_erases_it_on_request() throws Exception {
+    void a_cluster_gets_the_attachment_of_a_device_and_erases_it_on_request() throws Exception {
         try (SeaweedFs s3 = SeaweedFs.start(folder);
                 Team team = new Team(folder)) {
             String[] storeless = newCluster();
-            Child first = team.server("first", storeless);
-            Child device = team.peer("device", "--connect", first.peerAddress(), "--subscribe", NOTES);
-            String attachment = upload(device, 1);
-            device.http()
-                    .require("INSERT INTO COLLECTION notes (photo ATTACHMENT) DOCUMENTS ({'photo': {'id': '"
-                            + attachment + "', 'len': 300000, 'metadata': {}}})");
-            team.awaitCount(first, "SELECT * FROM system:sync_diagnosis WHERE cause = 'object_store'", 1);
-            assertThat(first.log()).contains("Restart every server with --object-store");
-            assertThat(team.command(first, "status")).contains("Restart every server with --object-store");
-            assertThat(team.command(device, "status")).contains("Restart its servers with --object-store");
-            for (Child member : List.of(first, device)) {
-                String url = member.http().uri("/").toString();
-                assertThat(Child.run(folder, "doctor", "--url", url, "--api-key", Child.API_KEY)
-                                .out())
-                        .contains("--object-store");
-            }
-            first.terminate(Wait.LIMIT);
-            device.kill();
-
             Path keys = Files.writeString(
                     folder.resolve("credentials"),
                     "[default]\naws_access_key_id=" + SeaweedFs.ACCESS_KEY + "\naws_secret_access_key="
@@ -191,7 +171,11 @@ class ObjectStoreTest {
             store.removeIf(option -> option.contains("-key="));
             store.add("--s3-credentials-file=" + keys);
             Child leader = team.server("first", with(storeless, store));
-            team.peer("device", "--connect", leader.peerAddress(), "--subscribe", NOTES);
+            Child device = team.peer("device", "--connect", leader.peerAddress(), "--subscribe", NOTES);
+            String attachment = upload(device, 1);
+            device.http()
+                    .require("INSERT INTO COLLECTION notes (photo ATTACHMENT) DOCUMENTS ({'photo': {'id': '"
+                            + attachment + "', 'len': 300000, 'metadata': {}}})");
             assertDownload(leader, attachment, 1);
 
             Child follower = team.server("second", with(storeless, store));

@@ -117,11 +117,6 @@ public final class SimulatedBlobs implements Blobs {
         return !remote.contains(name);
     }
 
-    @Override
-    public boolean keepsFiles() {
-        return keepsFiles;
-    }
-
     public SortedSet<String> names() {
         return new TreeSet<>(finished.keySet());
     }

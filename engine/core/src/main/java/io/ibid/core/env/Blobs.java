@@ -25,11 +25,6 @@ public interface Blobs {
         return true;
     }
 
-    /** Returns false if no files can be kept at all, as in a cluster without an object store. Does not block. */
-    default boolean keepsFiles() {
-        return true;
-    }
-
     /** Returns why the object store is failing, or null if it works or there is none. Does not block. */
     default @Nullable String outage() {
         return null;

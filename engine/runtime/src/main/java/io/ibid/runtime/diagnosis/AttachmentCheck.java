@@ -15,17 +15,11 @@ final class AttachmentCheck {
 
     static List<Finding> findings(Database database, boolean isServer) {
         long missing = isServer ? database.attachments().missing().countIdle() : 0;
-        Blobs blobs = database.attachments().blobs();
-        String outage = blobs.outage();
+        String outage = database.attachments().blobs().outage();
         List<Finding> findings = new ArrayList<>();
         if (outage != null) {
             findings.add(new Finding(
                     Cause.OBJECT_STORE, "The object store fails, so large attachments wait (" + outage + ")."));
-        } else if (missing > 0 && !blobs.keepsFiles()) {
-            findings.add(new Finding(
-                    Cause.OBJECT_STORE,
-                    "This cluster has no object store, so it refuses attachments of more than "
-                            + BlobTable.CONTENT_BYTES_MAX + " bytes."));
         }
         if (missing > 0) {
             findings.add(new Finding(

@@ -36,10 +36,6 @@ public final class ClusterObjects implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterObjects.class);
 
     private static final int THREADS = 2;
-    private static final String NO_STORE = "Without --object-store, attachments of more than "
-            + BlobTable.CONTENT_BYTES_MAX
-            + " bytes are refused and stay on their devices, and the log in Kafka is never trimmed."
-            + " Restart every server with --object-store DIR or s3://BUCKET; the attachments then arrive by themselves";
     private static final int TRIM_TIMEOUT_MS = 30_000;
 
     private final SharedStore store;
@@ -81,7 +77,6 @@ public final class ClusterObjects implements AutoCloseable {
             boolean isRestart) {
         if (settings == null) {
             SharedStore none = SharedStore.connect(null, key, agreement, isRestart);
-            LOG.warn("{}", NO_STORE);
             return new ClusterObjects(none, CheckpointSchedule.STANDARD, key, kafka);
         }
         SharedStore store = SharedStore.connect(settings.opener().get(), key, agreement, isRestart);
@@ -115,7 +110,7 @@ public final class ClusterObjects implements AutoCloseable {
         if (outage != null) {
             return List.of("The object store fails, so large attachments and checkpoints wait: " + outage);
         }
-        return store.isConfigured() ? List.of() : List.of(NO_STORE);
+        return List.of();
     }
 
     /**

@@ -79,11 +79,6 @@ final class SharedBlobs implements Blobs {
     }
 
     @Override
-    public boolean keepsFiles() {
-        return shared.store().isConfigured();
-    }
-
-    @Override
     public @Nullable String outage() {
         return shared.store().outage();
     }
