@@ -50,6 +50,23 @@ jobs:
       name: sdk-${{ strategy.job-index }}
       command: .ci/run ${{ matrix.path }}
 
+  image:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+        with: {persist-credentials: false}
+      - uses: actions/setup-java@v6
+        with: {distribution: temurin, java-version: 25, cache: maven}
+      - run: dev/targets/image.sh
+      - if: failure() || cancelled()
+        uses: actions/upload-artifact@v7
+        with:
+          name: logs-image-${{ github.run_attempt }}
+          path: .ibid/**/*.log
+          include-hidden-files: true
+          retention-days: 14
+
   system:
     strategy:
       fail-fast: false

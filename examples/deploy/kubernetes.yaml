@@ -15,7 +15,7 @@ metadata:
   name: ibid
 spec:
   serviceName: ibid
-  replicas: 1 # more need --kafka and --cluster-key
+  replicas: 1 # more need --kafka, --cluster-key, --object-store, and one --archive for all
   selector:
     matchLabels: {app: ibid}
   template:
@@ -31,11 +31,20 @@ spec:
           args:
             - serve
             - --data=/var/lib/ibid
+            - --archive=/var/archive/ibid
             - --http=0.0.0.0:4080
+            # The names of the Service. Add the public name under which devices reach it.
+            - --tls-name=ibid
+            - --tls-name=ibid.$(POD_NAMESPACE)
+            - --tls-name=ibid.$(POD_NAMESPACE).svc
+            - --tls-name=ibid.$(POD_NAMESPACE).svc.cluster.local
             - --schema=/etc/ibid-schema/schema.dql
             - --log-format=json
             - --api-key-file=/etc/ibid/operator-key
             - --metrics-key-file=/etc/ibid/metrics-key
+          env:
+            - name: POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
           ports: [{name: https, containerPort: 4080}]
           resources:
             requests: {cpu: "1", memory: 1Gi}
@@ -56,6 +65,7 @@ spec:
             timeoutSeconds: 5
           volumeMounts:
             - {name: data, mountPath: /var/lib/ibid}
+            - {name: archive, mountPath: /var/archive/ibid}
             - {name: keys, mountPath: /etc/ibid, readOnly: true}
             - {name: schema, mountPath: /etc/ibid-schema, readOnly: true}
       volumes:
@@ -69,3 +79,9 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 10Gi}
+    # The continuous backup. It must outlive the data's volume, so prefer another storage class, or a bucket (--archive=s3://…).
+    - metadata: {name: archive}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 50Gi}

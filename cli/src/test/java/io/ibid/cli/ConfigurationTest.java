@@ -301,6 +301,15 @@ class ConfigurationTest {
     }
 
     @Test
+    void the_containers_archive_to_a_volume_of_their_own() throws IOException {
+        assertThat(Files.readString(Path.of("../examples/deploy/Containerfile")))
+                .containsPattern("VOLUME .*/var/archive/ibid")
+                .containsPattern("CMD .*\"--archive\", \"/var/archive/ibid\"");
+        assertThat(Files.readString(Path.of("../examples/deploy/kubernetes.yaml")))
+                .contains("- --archive=/var/archive/ibid", "{name: archive, mountPath: /var/archive/ibid}", "metadata: {name: archive}");
+    }
+
+    @Test
     void each_probe_of_the_kubernetes_sample_uses_tls() throws IOException {
         String sample = Files.readString(Path.of("../examples/deploy/kubernetes.yaml"));
         for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
