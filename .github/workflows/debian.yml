@@ -20,6 +20,10 @@ on:
         description: A folder that the command writes, and that becomes an artifact.
         type: string
         default: ""
+      fills-cache:
+        description: Whether the command only fills the Maven cache, and so need not run if that is current.
+        type: boolean
+        default: false
 
 permissions:
   contents: read
@@ -34,14 +38,23 @@ jobs:
         with: {persist-credentials: false, fetch-depth: 0}
       # Files for users are built from fresh downloads.
       - if: inputs.files == ''
-        uses: actions/cache@v6
+        id: maven
+        uses: actions/cache/restore@v6
         with:
           path: ~/.m2/repository
           key: debian-maven-${{ hashFiles('**/pom.xml') }}
+          restore-keys: debian-maven-
       - name: ${{ inputs.command }}
+        if: ${{ !inputs.fills-cache || steps.maven.outputs.cache-hit != 'true' }}
         run: read -r -a words <<< "$COMMAND" && .ci/debian.sh "${words[@]}"
         env:
           COMMAND: ${{ inputs.command }}
+      # A saved cache never changes, so only the job that builds every module saves it.
+      - if: inputs.fills-cache && steps.maven.outputs.cache-hit != 'true'
+        uses: actions/cache/save@v6
+        with:
+          path: ~/.m2/repository
+          key: ${{ steps.maven.outputs.cache-primary-key }}
       - if: inputs.files != ''
         uses: actions/upload-artifact@v7
         with:

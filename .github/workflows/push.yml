@@ -13,7 +13,17 @@ concurrency:
   cancel-in-progress: ${{ github.ref_name != github.event.repository.default_branch }}
 
 jobs:
+  # After a change of a POM, this job downloads the dependencies once for all that wait for it.
+  cache:
+    uses: ./.github/workflows/debian.yml
+    with:
+      name: cache
+      command: .ci/run --step checks
+      fills-cache: true
+
   step:
+    needs: cache
+    if: ${{ !cancelled() }}
     strategy:
       fail-fast: false
       matrix:
@@ -24,6 +34,8 @@ jobs:
       command: .ci/run --step ${{ matrix.step }}
 
   sdk:
+    needs: cache
+    if: ${{ !cancelled() }}
     strategy:
       fail-fast: false
       matrix:
