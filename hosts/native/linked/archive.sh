@@ -100,9 +100,11 @@ link_runtime() {
 
 compile_library() {
   local shared=$host/src/main/c own=$linked_folder/src
-  local compile=("$cc" -std=c11 -O2 -Wall -Wextra -pthread -I "$host/include" -I "$shared" -isystem "$jdk/include" -isystem "$jdk/include/$headers"
+  # The bash of macOS would expand the braces of "local name=(…)" over the whole assignment.
+  local compile posix
+  compile=("$cc" -std=c11 -O2 -Wall -Wextra -pthread -I "$host/include" -I "$shared" -isystem "$jdk/include" -isystem "$jdk/include/$headers"
     "-ffile-prefix-map=$host=." -o "$out/lib/$library" "$shared"/{ibid,errors,dart_port}.c "$own/hotspot.c")
-  local posix=(-fPIC -fstack-protector-strong "$shared"/{guest,stream}.c "$own/hotspot_posix.c")
+  posix=(-fPIC -fstack-protector-strong "$shared"/{guest,stream}.c "$own/hotspot_posix.c")
   grep -o -E '(ibid|JNI)_[A-Za-z_]+' "$shared/exports.map" >exports
   case $platform in
     windows-x64)
