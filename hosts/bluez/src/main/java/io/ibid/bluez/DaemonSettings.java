@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 final class DaemonSettings {
     /** These read protected characteristics of every connected phone, which then asks its user to pair. */
     private static final List<String> PAIRING_PLUGINS =
-            List.of("asha", "bap", "bass", "ccp", "csip", "mcp", "micp", "midi", "tmap", "vcp");
+            List.of("asha", "bap", "bass", "battery", "ccp", "csip", "mcp", "micp", "midi", "tmap", "vcp");
 
     private final Machine machine;
     private final List<String> commandLine;
@@ -75,8 +75,8 @@ final class DaemonSettings {
         if (!allowed.isEmpty()) {
             problems.add(new Problem(
                     Kind.UNSTABLE_LINKS,
-                    "BlueZ may load audio and MIDI plugins (" + String.join(", ", allowed)
-                            + "), which make an Android phone demand pairing.",
+                    "BlueZ may load audio, battery and MIDI plugins (" + String.join(", ", allowed)
+                            + "), which make a phone demand pairing.",
                     "Start bluetoothd with `-P " + String.join(",", PAIRING_PLUGINS) + "`."));
         }
     }

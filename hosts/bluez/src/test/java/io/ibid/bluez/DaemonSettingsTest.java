@@ -39,9 +39,9 @@ class DaemonSettingsTest {
     @Test
     void only_the_remaining_plugins_are_named() throws IOException {
         write("etc/bluetooth/main.conf", GOOD);
-        assertThat(problems("bluetoothd -p gap,midi,bap -P bap", "BlueZ"))
+        assertThat(problems("bluetoothd -p gap,midi,battery,bap -P bap", "BlueZ"))
                 .hasLineCount(1)
-                .contains("(midi)");
+                .contains("(battery, midi)");
     }
 
     @Test
