@@ -306,7 +306,10 @@ class ConfigurationTest {
                 .containsPattern("VOLUME .*/var/archive/ibid")
                 .containsPattern("CMD .*\"--archive\", \"/var/archive/ibid\"");
         assertThat(Files.readString(Path.of("../examples/deploy/kubernetes.yaml")))
-                .contains("- --archive=/var/archive/ibid", "{name: archive, mountPath: /var/archive/ibid}", "metadata: {name: archive}");
+                .contains(
+                        "- --archive=/var/archive/ibid",
+                        "{name: archive, mountPath: /var/archive/ibid}",
+                        "metadata: {name: archive}");
     }
 
     @Test

@@ -52,7 +52,10 @@ public final class UndoCommand extends ResourceCommand {
                     "The last commit of the span, or a time after it. --apply needs it. Default: the newest commit.")
     private @Nullable String to;
 
-    @Option(names = "--collection", paramLabel = "NAME", description = "Undo only in this collection. Repeatable. Default: all that no set of a permission reads.")
+    @Option(
+            names = "--collection",
+            paramLabel = "NAME",
+            description = "Undo only in this collection. Repeatable. Default: all that no set of a permission reads.")
     private List<String> collections = new ArrayList<>();
 
     @Option(

@@ -2,7 +2,6 @@ package io.ibid.cli.service;
 
 import static io.ibid.server.threshold.OperationsThreshold.CONFIG_FILE_BYTES;
 
-import io.ibid.cluster.objects.ObjectStoreSettings;
 import io.ibid.cli.options.Address;
 import io.ibid.cli.options.KafkaConfigFile;
 import io.ibid.cli.options.S3Options;
@@ -11,6 +10,7 @@ import io.ibid.cluster.ClusterKey;
 import io.ibid.cluster.KafkaSettings;
 import io.ibid.cluster.archive.ArchiveSettings;
 import io.ibid.cluster.node.NodeOptions;
+import io.ibid.cluster.objects.ObjectStoreSettings;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.ServerOptions;

@@ -103,7 +103,12 @@ final class Guest {
                 Path.of("/tmp/main.conf"),
                 "[General]\nPrivacy = device\nTemporaryTimeout = 0\nControllerMode = le\n[Policy]\nAutoEnable = true\n");
         daemon = launch(
-                "bluetoothd", "-n", "-P", "asha,bap,bass,battery,ccp,csip,mcp,micp,midi,tmap,vcp", "-f", "/tmp/main.conf");
+                "bluetoothd",
+                "-n",
+                "-P",
+                "asha,bap,bass,battery,ccp,csip,mcp,micp,midi,tmap,vcp",
+                "-f",
+                "/tmp/main.conf");
     }
 
     void startDaemonAsInstalled() throws IOException {

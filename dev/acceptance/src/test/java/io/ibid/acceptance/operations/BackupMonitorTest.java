@@ -71,7 +71,11 @@ class BackupMonitorTest {
     void the_main_database_names_each_other_one_that_a_backup_has_left_out() throws Exception {
         try (RunningServer server = startAt(NIGHT)) {
             server.send("POST", "/api/v5/databases", KEY, "{\"id\": \"shop\"}");
-            server.send("POST", "/shop/api/v5/store/execute", KEY, "{\"statement\": \"INSERT INTO orders DOCUMENTS ({'_id': 1})\"}");
+            server.send(
+                    "POST",
+                    "/shop/api/v5/store/execute",
+                    KEY,
+                    "{\"statement\": \"INSERT INTO orders DOCUMENTS ({'_id': 1})\"}");
 
             server.get("/demo/api/v5/backup", KEY);
             assertThat(doctor(server)).startsWith("1 no_archive").contains("no backup has: shop.");

@@ -1,8 +1,6 @@
 package io.ibid.runtime.diagnosis;
 
 import io.ibid.core.database.Database;
-import io.ibid.core.env.Blobs;
-import io.ibid.core.store.image.BlobTable;
 import java.util.ArrayList;
 import java.util.List;
 

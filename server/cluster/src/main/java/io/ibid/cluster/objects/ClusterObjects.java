@@ -8,7 +8,6 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
-import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.FileBlobs;

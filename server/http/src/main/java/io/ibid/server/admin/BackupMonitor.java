@@ -2,7 +2,6 @@ package io.ibid.server.admin;
 
 import static io.ibid.server.threshold.OperationsThreshold.ARCHIVE_LAG_MS;
 
-import io.ibid.server.routing.Role;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.diagnosis.Cause;
 import io.ibid.runtime.diagnosis.Finding;
@@ -12,6 +11,7 @@ import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.database.PerDatabase;
 import io.ibid.server.routing.Exchange;
+import io.ibid.server.routing.Role;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -150,7 +150,9 @@ public final class BackupMonitor {
                 archives == null ? null : archives.of(database).status();
         Stream<Finding> own = archive != null
                 ? findingsOf(archive)
-                : isSingleServer ? Stream.concat(Stream.ofNullable(unprotected(database)), unprotectedOthers(exchange)) : Stream.empty();
+                : isSingleServer
+                        ? Stream.concat(Stream.ofNullable(unprotected(database)), unprotectedOthers(exchange))
+                        : Stream.empty();
         List<Finding> findings =
                 Stream.concat(own, findingsElsewhere.apply(database)).toList();
         Instant verified = archive == null ? null : archive.verification().time();
@@ -184,7 +186,8 @@ public final class BackupMonitor {
                 .map(HostedDatabase::id)
                 .sorted()
                 .toList();
-        String named = exchange.principal().role() == Role.OPERATOR ? String.join(", ", ids) : String.valueOf(ids.size());
+        String named =
+                exchange.principal().role() == Role.OPERATOR ? String.join(", ", ids) : String.valueOf(ids.size());
         return ids.isEmpty()
                 ? Stream.empty()
                 : Stream.of(new Finding(

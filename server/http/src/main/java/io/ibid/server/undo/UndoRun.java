@@ -1,11 +1,11 @@
 package io.ibid.server.undo;
 
-import io.ibid.core.store.image.FirstArrivalTable;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.image.FirstArrivalTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
