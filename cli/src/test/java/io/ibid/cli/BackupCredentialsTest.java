@@ -170,6 +170,7 @@ final class BackupCredentialsTest {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + silent.getLocalPort();
             String admin = adminKey("", "ann");
+            post(operator, "/api/v5/feed-hosts", "{'hosts':['127.0.0.1']}");
             String properties = "'properties':{'ssl.key.password':'kafka-password'}";
             createFeed(
                     operator, "kafka", "{'type':'kafka','topic':'t','brokers':'" + address + "'," + properties + "}");

@@ -179,6 +179,7 @@ public final class Connectors implements AutoCloseable {
                 retentionBytes(request),
                 System.currentTimeMillis(),
                 SinkSecrets.withOwners(type, configured, Value.Struct.EMPTY, request, role));
+        allowedHosts.get().requireMayChoose(role);
         requireAllowed(type, configured);
         return change(() -> {
             if (byName.containsKey(name)) {
@@ -241,6 +242,9 @@ public final class Connectors implements AutoCloseable {
         FeedDefinition before = definition(running.name, running.feed);
         SinkSecrets.requireComplete(before.sink(), request);
         Value.Struct configured = running.type.reconfigure(SinkSecrets.plain(before.sink()), request, database);
+        if (!configured.get(ConnectorType.POSTGRES).equals(before.sink().get(ConnectorType.POSTGRES))) {
+            allowedHosts.get().requireMayChoose(role);
+        }
         requireAllowed(running.type, configured);
         return new FeedDefinition(
                 before.name(),

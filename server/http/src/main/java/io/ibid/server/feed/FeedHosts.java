@@ -1,5 +1,7 @@
 package io.ibid.server.feed;
 
+import io.ibid.server.routing.Role;
+import io.ibid.server.http.Failure;
 import static io.ibid.server.threshold.OperationsThreshold.FEED_HOSTS;
 
 import io.ibid.core.value.Json;
@@ -16,19 +18,24 @@ import org.jspecify.annotations.Nullable;
  * resolved, so another spelling of an address is rejected, and DNS cannot widen the list.
  *
  * @param patterns each is {@code HOST}, {@code *.DOMAIN} or {@code *}, in lower case, and may end with {@code :PORT}
+ * @param isListed false until the operator sets a list. Until then, only the operator chooses destinations
  */
-public record FeedHosts(List<String> patterns) {
-    static final FeedHosts ANY = new FeedHosts(List.of("*"));
+public record FeedHosts(List<String> patterns, boolean isListed) {
+    static final FeedHosts UNLISTED = new FeedHosts(List.of("*"), /* isListed= */ false);
 
     private static final String SECTION = "feed_hosts";
     private static final Pattern VALID =
             Pattern.compile("(\\*|(\\*\\.)?[a-z0-9_-][a-z0-9_.-]{0,252}|\\[[0-9a-f:.]{2,45}])(:[1-9][0-9]{0,4})?");
 
+    public FeedHosts(List<String> patterns) {
+        this(patterns, /* isListed= */ true);
+    }
+
     public static FeedHosts of(DatabaseConfiguration configuration) {
         return configuration.section(SECTION).get("hosts") instanceof Value.Array(List<Value> hosts)
                 ? new FeedHosts(
                         hosts.stream().map(host -> ((Value.Text) host).value()).toList())
-                : ANY;
+                : UNLISTED;
     }
 
     /**
@@ -64,6 +71,19 @@ public record FeedHosts(List<String> patterns) {
                         "hosts",
                         new Value.Array(patterns.stream().<Value>map(Value::of).toList()))
                 .build();
+    }
+
+    /**
+     * Checks that this role may choose where a feed or a connector sends.
+     *
+     * @throws io.ibid.server.http.Rejection 401
+     */
+    void requireMayChoose(Role role) {
+        if (!isListed && role != Role.OPERATOR) {
+            throw Failure.unauthorized("setting a destination needs the operator key, until the operator lists the"
+                            + " hosts of this database with: feeds hosts --allow HOST")
+                    .rejection();
+        }
     }
 
     boolean allowsAll() {

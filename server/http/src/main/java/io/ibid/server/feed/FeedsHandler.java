@@ -29,6 +29,9 @@ public final class FeedsHandler {
     static final long RETENTION_BYTES_DEFAULT = 1 << 30;
     private static final long RETENTION_BYTES_MAX = 1L << 50;
 
+    /** The fields of a sink that say where it sends. */
+    private static final List<String> DESTINATION = List.of("type", "url", "brokers", "topic");
+
     private static final long UNNAMED = -1;
 
     private final PerDatabase<Feeds> feeds;
@@ -91,7 +94,11 @@ public final class FeedsHandler {
         SinkType type = types.of(sink);
         Role role = exchange.principal().role();
         Value.Struct configured = type.configure(new Fields(sink), role);
-        String objection = FeedHosts.of(exchange.database().configuration()).objection(types.limitedHosts(configured));
+        FeedHosts allowed = FeedHosts.of(exchange.database().configuration());
+        if (DESTINATION.stream().anyMatch(field -> !configured.get(field).equals(before.get(field)))) {
+            allowed.requireMayChoose(role);
+        }
+        String objection = allowed.objection(types.limitedHosts(configured));
         if (objection != null) {
             throw Fields.invalid(objection);
         }
@@ -212,7 +219,8 @@ public final class FeedsHandler {
     }
 
     public static void showHosts(Exchange exchange) {
-        exchange.sendJson(200, FeedHosts.of(exchange.database().configuration()).describe());
+        FeedHosts hosts = FeedHosts.of(exchange.database().configuration());
+        exchange.sendJson(200, hosts.isListed() ? hosts.describe() : hosts.describe().with("operatorOnly", Value.TRUE));
     }
 
     public void setHosts(Exchange exchange) throws InterruptedException {

@@ -1878,7 +1878,9 @@ components:
       type: object
       required: [hosts]
       additionalProperties: false
-      properties: {hosts: {type: array, maxItems: 256, items: {type: string}, description: 'Each is `HOST`, `*.DOMAIN` or `*`, and may end with `:PORT`.'}}
+      properties:
+        hosts: {type: array, maxItems: 256, items: {type: string}, description: 'Each is `HOST`, `*.DOMAIN` or `*`, and may end with `:PORT`.'}
+        operatorOnly: {type: boolean, readOnly: true, description: 'Present until a list is set. Until then, only the operator key sets a destination.'}
     FeedList:
       type: object
       required: [feeds]

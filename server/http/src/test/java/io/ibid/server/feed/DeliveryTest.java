@@ -43,7 +43,7 @@ class DeliveryTest {
 
     private final BlockingQueue<String> confirmed = new LinkedBlockingQueue<>();
     private final AtomicInteger openings = new AtomicInteger();
-    private volatile FeedHosts allowed = FeedHosts.ANY;
+    private volatile FeedHosts allowed = FeedHosts.UNLISTED;
     private volatile Script script = () -> {};
 
     private final class ScriptedSink implements SinkType, Sink {
