@@ -58,8 +58,16 @@ public final class DatabasesCommand extends ResourceCommand {
             description = "For recover: the store of the server at --url, or what is left of the log.")
     private @Nullable Keep keep;
 
+    @Option(
+            names = "--restore",
+            description = "For create: use the id of a dropped database, whose devices then send their copies to it.")
+    private boolean restores;
+
     @Override
     void checkOptions() {
+        if (restores && action != Action.CREATE) {
+            throw CommandFailure.usage("--restore can only be used with databases create");
+        }
         if ((action == Action.RECOVER) != (keep != null)) {
             throw CommandFailure.usage(
                     "databases recover needs --keep replica or --keep log, and no other action takes it");
@@ -91,7 +99,8 @@ public final class DatabasesCommand extends ResourceCommand {
     }
 
     private Value.Struct request() {
-        return Value.Struct.builder().put("id", Value.of(id())).build();
+        Value.Struct request = Value.Struct.builder().put("id", Value.of(id())).build();
+        return restores ? request.with("restore", Value.TRUE) : request;
     }
 
     private Value.Struct decision() {

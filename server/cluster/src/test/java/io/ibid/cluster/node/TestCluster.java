@@ -159,7 +159,7 @@ final class TestCluster implements AutoCloseable {
         }
 
         void create(String database) {
-            assertThat(call("POST", "/api/v5/databases", "{\"id\": \"" + database + "\"}")
+            assertThat(call("POST", "/api/v5/databases", "{\"id\": \"" + database + "\", \"restore\": true}")
                             .statusCode())
                     .isIn(201, 409);
         }

@@ -1,5 +1,6 @@
 package io.ibid.server.admin;
 
+import java.util.Collection;
 import io.helidon.http.HeaderNames;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -34,14 +35,27 @@ public final class DatabasesHandler {
 
     public void create(Exchange exchange) throws InterruptedException {
         if (!(exchange.readBody() instanceof Value.Struct body
-                && body.size() == 1
+                && body.size() == (body.get("restore") instanceof Value.Bool ? 2 : 1)
                 && body.get("id") instanceof Value.Text(String id))) {
             throw new IbidException(
                     ErrorCode.VALIDATION,
-                    "cannot create a database: the body must be an object with one string, \"id\"");
+                    "cannot create a database: the body must be an object with one string, \"id\", and optionally the boolean \"restore\"");
+        }
+        if (!body.get("restore").equals(Value.TRUE)) {
+            requireNeverDropped(id);
         }
         databases.hosts().requireUnused(id, exchange.header(HeaderNames.HOST));
         exchange.sendJson(201, audited(exchange, "database.create", databases.create(id)));
+    }
+
+    private void requireNeverDropped(String id) {
+        Collection<String> present = databases.currentIds(); // in a cluster, this also reads the latest drops
+        if (databases.dropsOf(id) > 0 && present.stream().noneMatch(id::equalsIgnoreCase)) {
+            throw Failure.conflict("cannot create the database " + id + ": a database of this id was dropped, and its"
+                            + " devices would send their copies to the new one; choose another id, or add --restore"
+                            + " (\"restore\": true) to bring that database back")
+                    .rejection();
+        }
     }
 
     public void drop(Exchange exchange) {

@@ -1001,7 +1001,7 @@ paths:
           application/json: {schema: {$ref: '#/components/schemas/DatabaseName'}, example: {id: shop}}
       responses:
         '201': {description: The database is served., content: {application/json: {schema: {$ref: '#/components/schemas/DatabaseName'}}}}
-        '409': {description: '`http/conflict`: the id or its folder is taken, or the server has too many databases.', content: *failure}
+        '409': {description: '`http/conflict`: the id or its folder is taken, the id was dropped, or the server has too many databases.', content: *failure}
         <<: *bodyErrors
     get:
       operationId: listDatabases
@@ -2069,7 +2069,9 @@ components:
       type: object
       required: [id]
       additionalProperties: false
-      properties: {id: {type: string, pattern: '^[A-Za-z0-9_-]{1,64}$'}}
+      properties:
+        id: {type: string, pattern: '^[A-Za-z0-9_-]{1,64}$'}
+        restore: {type: boolean, description: 'In a creation: allows the id of a dropped database, whose devices then send their copies to it.'}
     DatabaseList:
       type: object
       required: [databases]

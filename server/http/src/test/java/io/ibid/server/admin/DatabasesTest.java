@@ -198,7 +198,8 @@ final class DatabasesTest {
             rows(ofMain, insert("after-the-drop"));
             Wait.until(() -> run("", SELECT).contains("after-the-drop"));
         }
-        create("shop");
+        assertThat(create("SHOP")).startsWith("409").contains("was dropped", "--restore");
+        server.call("POST", "/api/v5/databases", "{'id': 'shop', 'restore': true}");
         assertThat(run("/shop", SELECT)).contains("\"items\":[]");
         assertThat(run("/shop", key, SELECT)).startsWith("401");
     }

@@ -99,7 +99,7 @@ class AuditLogTest {
             server.call("DELETE", "/api/v5/databases/shop", null);
         }
         try (RealServer server = new RealServer(folder)) {
-            server.call("POST", "/api/v5/databases", "{'id':'shop'}");
+            server.call("POST", "/api/v5/databases", "{'id':'shop','restore':true}");
             assertThat(entries(log(server, "/shop", RealServer.KEY))).isEmpty();
             assertThat(log(server, "/shop", key(server, "shop", RealServer.KEY, "new")))
                     .contains("\"new\"")

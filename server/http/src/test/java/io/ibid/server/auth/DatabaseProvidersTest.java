@@ -174,7 +174,7 @@ final class DatabaseProvidersTest {
     void a_database_that_is_created_again_has_no_providers_of_its_own() throws Exception {
         set("shop", webhook("staff"));
         server.call("DELETE", "/api/v5/databases/shop", null);
-        server.call("POST", "/api/v5/databases", "{'id':'shop'}");
+        server.call("POST", "/api/v5/databases", "{'id':'shop','restore':true}");
         assertThat(status("shop", "staff", "t")).isEqualTo(401);
     }
 
