@@ -119,7 +119,7 @@ final class EncryptionCommandsTest {
     }
 
     @Test
-    void a_servers_folder_is_encrypted_rotated_backed_up_and_decrypted() {
+    void a_servers_folder_is_encrypted_rotated_backed_up_and_decrypted() throws IOException {
         try (Served plain = new Served("data", null)) {
             ok("databases create shop" + plain.at());
             ok("keys create " + SECRET + " --role read" + plain.at());
@@ -133,9 +133,13 @@ final class EncryptionCommandsTest {
         assertThat(Planted.filesWith(root.resolve("plain"), SECRET)).isNotEmpty();
         assertThat(ibid(1, "check --data @data --encryption-key @a.key")).contains("--new-encryption-key");
         ok("convert --data @data --new-encryption-key @a.key");
+        byte[] underOldKey = Files.readAllBytes(root.resolve("data/demo/ditto_auth/certificate_authority.pem"));
         ok("convert --data @data --database shop --encryption-key @a.key --new-encryption-key @b.key");
         assertThat(ok("convert --data @data --encryption-key @a.key --new-encryption-key @b.key"))
                 .contains("rotated", "already has");
+        assertThat(Files.readAllBytes(root.resolve("data/demo/ditto_auth/certificate_authority.pem")))
+                .as("a rotation rewrites the files with a new data key")
+                .isNotEqualTo(underOldKey);
         assertThat(ibid(1, "check --salvage --data @data --encryption-key @a.key"))
                 .contains("another key");
         assertThat(ok("decrypt @data/demo/ditto_logs/audit.jsonl --encryption-key @b.key"))

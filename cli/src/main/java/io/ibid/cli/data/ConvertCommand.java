@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Encrypt or decrypt a folder, rotate its key, or change its store between RocksDB and sorted files.",
             "Each database keeps its identity, its attachments and the changes that it has not delivered yet. No other process may"
-                    + " have it open, and the disk needs space for a second copy of it, except in a rotation. An interrupted conversion loses"
+                    + " have it open, and the disk needs space for a second copy of it. An interrupted conversion loses"
                     + " nothing, and can be run again."
         },
         footerHeading = "%nExamples:%n",
@@ -69,7 +69,7 @@ public final class ConvertCommand implements Callable<Integer> {
 
     @Option(
             names = "--reencrypt",
-            description = "In a rotation, also rewrite all data. Use it if the old key may have been stolen.")
+            description = "Rewrite the data even if it has the new key already, as after an app's rotation.")
     private boolean reencrypts;
 
     @Option(names = "--decrypt", description = "Remove the encryption.")
@@ -125,7 +125,7 @@ public final class ConvertCommand implements Callable<Integer> {
     private void convert(DatabaseOptions options, @Nullable StoreKind wanted, @Nullable EncryptionKey newKey) {
         String id = options.databaseId();
         if (newKey != null) {
-            report(id, reencrypts ? KeyChange.reencrypt(options, newKey) : KeyChange.encrypt(options, newKey));
+            report(id, reencrypts ? KeyChange.reencrypt(options, newKey) : KeyChange.encryptOrReencrypt(options, newKey));
             return;
         }
         if (decrypts) {

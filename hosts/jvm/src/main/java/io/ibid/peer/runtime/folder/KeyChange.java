@@ -69,6 +69,17 @@ public final class KeyChange {
         });
     }
 
+    /** Works like {@link #encrypt}, but a rotation rewrites the data with a new data key, as {@link #reencrypt} does. */
+    public static Outcome encryptOrReencrypt(DatabaseOptions options, EncryptionKey key) {
+        return locked(options, key, change -> {
+            if (!FormatMarker.isEncrypted(change.folder) || DataKeyFile.fits(change.folder, key)) {
+                return change.encryptOrRotate(key);
+            }
+            change.rewrite(DatabaseDirectory.cipherOf(options), key);
+            return Outcome.ROTATED;
+        });
+    }
+
     public static Outcome decrypt(DatabaseOptions options) {
         return locked(options, null, change -> {
             if (!FormatMarker.isEncrypted(change.folder)) {
