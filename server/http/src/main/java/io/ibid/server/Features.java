@@ -164,7 +164,7 @@ final class Features {
             addSync();
         }
         SinkTypes sinks = new SinkTypes(options.sinkTypes());
-        PerDatabase<Feeds> feeds = addFeeds(sinks);
+        PerDatabase<Feeds> feeds = addFeeds(sinks, keys);
         PerDatabase<Connectors> connectors = addConnectors();
         addHold(new RestoreHoldHandler(databases, keys, feeds, connectors, audit));
         AuditHandler audits = new AuditHandler(audit, cluster == null ? target -> Map.of() : cluster::getFromOthers);
@@ -292,10 +292,10 @@ final class Features {
         routes.add(Route.database(DELETE, "/api/v5/auth/providers/{name}", handler::delete));
     }
 
-    private PerDatabase<Feeds> addFeeds(SinkTypes sinks) {
+    private PerDatabase<Feeds> addFeeds(SinkTypes sinks, PerDatabase<ApiKeys> keys) {
         PerDatabase<Feeds> feeds = databases.attach(database ->
-                new Feeds(database.open(), sinks, () -> FeedHosts.of(database.configuration()), metrics.registry()));
-        FeedsHandler handler = new FeedsHandler(feeds, sinks, audit, options.clock());
+                new Feeds(database.open(), sinks, () -> FeedHosts.of(database.configuration()), keys.of(database)::isRevoked, metrics.registry()));
+        FeedsHandler handler = new FeedsHandler(feeds, keys, sinks, audit, options.clock());
         routes.add(Route.database(POST, "/api/v5/feeds", handler::create));
         routes.add(Route.database(GET, "/api/v5/feeds", handler::list));
         routes.add(Route.database(GET, "/api/v5/feeds/{name}", handler::show));

@@ -303,6 +303,25 @@ public final class ApiKeys implements AutoCloseable {
                 () -> !entry.isRevoked && !isClosed() && !key.isExpiredAt(clock.instant()));
     }
 
+    /**
+     * Returns the hash of a principal's key, which unlike its name no later key can have.
+     *
+     * @throws Rejection 401 if the key has been revoked
+     */
+    public String hashOf(Principal principal) {
+        Optional<IssuedKey> found = list().stream()
+                .filter(key -> principal.name().equals(PRINCIPAL_PREFIX + key.name()))
+                .findAny();
+        principal.requireValid();
+        return found.orElseThrow(() -> principal.invalidated().rejection()).hash();
+    }
+
+    /** Returns whether the key with this hash is revoked. A key that has only expired is not. */
+    public boolean isRevoked(String hash) {
+        Entry entry = byHash.get(hash);
+        return entry == null || entry.isRevoked;
+    }
+
     private void recordUse(Entry entry, Instant now) {
         if (!now.equals(entry.lastUsedAt)) {
             entry.lastUsedAt = now;

@@ -1,5 +1,6 @@
 package io.ibid.server.feed;
 
+import java.util.function.Predicate;
 import static io.ibid.core.threshold.StoreThreshold.FEED_ACKNOWLEDGE_MS;
 import static io.ibid.core.threshold.StoreThreshold.FEED_BACKOFF_MS;
 
@@ -56,6 +57,9 @@ final class Delivery {
     private final FeedDefinition definition;
     private final SinkTypes types;
     private final Supplier<FeedHosts> allowedHosts;
+    /** Takes the hash of an API key. */
+    private final Predicate<String> isKeyRevoked;
+
     private final RestoreHold hold;
     private final DaemonThread thread;
 
@@ -95,8 +99,9 @@ final class Delivery {
             int feed,
             FeedDefinition definition,
             SinkTypes types,
-            Supplier<FeedHosts> allowedHosts) {
+            Supplier<FeedHosts> allowedHosts, Predicate<String> isKeyRevoked) {
         this.allowedHosts = allowedHosts;
+        this.isKeyRevoked = isKeyRevoked;
         this.database = database;
         this.store = database.feeds();
         this.hold = new RestoreHold(database);
@@ -206,7 +211,7 @@ final class Delivery {
         storePosition();
         hold.requireDestinationsReleased();
         SinkSecrets.requireComplete(definition.sink(), Value.Struct.EMPTY);
-        requireAllowedHosts(null);
+        requireAllowedDestination(null);
         FeedSource source = new FeedSource(database.peerKey(), definition.name());
         Sink connected = sink == null ? types.of(definition.sink()).open(new Fields(definition.sink()), source) : sink;
         sink = connected;
@@ -227,7 +232,7 @@ final class Delivery {
                 continue;
             }
             storePositionIfDue();
-            requireAllowedHosts(null);
+            requireAllowedDestination(null);
             recover();
             if (!isBackfilling) {
                 database.awaitCommit(
@@ -263,7 +268,7 @@ final class Delivery {
         List<FeedEvent> rest = pending.events();
         // After an overflow of the outbox, the remaining events are obsolete, and requeryRequired comes next.
         while (!rest.isEmpty() && !isStopping && !outbox().first().isAfter(delivered)) {
-            requireAllowedHosts(connected);
+            requireAllowedDestination(connected);
             int confirmed = sendOrNoteFailure(connected, rest);
             for (FeedEvent event : rest.subList(0, confirmed)) {
                 delivered = delivered.after(event);
@@ -295,7 +300,7 @@ final class Delivery {
     /** Sends a {@code requeryRequired} in place of an event. If the sink does not accept that either, the event stays. */
     private void replaceRejected(Sink connected, FeedEvent rejected, FailedEvent event, SinkException refusal)
             throws SinkException, InterruptedException {
-        requireAllowedHosts(connected);
+        requireAllowedDestination(connected);
         connected.send(List.of(rejected.asRequeryRequired()));
         failed = null;
         drop(event);
@@ -308,12 +313,17 @@ final class Delivery {
     }
 
     /**
-     * Checks that the sink's hosts are allowed. This runs before each request, because the operator may narrow the list
-     * at any time.
+     * Checks that the sink's hosts are allowed, and that the key which chose them is not revoked. This runs before each
+     * request, because both may change at any time.
      *
      * @param connected null to check only the hosts of the configuration
      */
-    private void requireAllowedHosts(@Nullable Sink connected) throws SinkException, InterruptedException {
+    private void requireAllowedDestination(@Nullable Sink connected) throws SinkException, InterruptedException {
+        if (definition.sink().get(SinkSecrets.SET_BY_KEY) instanceof Value.Text(String key) && isKeyRevoked.test(key)) {
+            closeSink();
+            throw new SinkException("the feed is paused, because the API key that set its destination was revoked;"
+                    + " check the destination, and set it again with feeds update");
+        }
         FeedHosts allowed = allowedHosts.get();
         if (allowed.allowsAll() || types.needsOperator(definition.sink())) {
             return;

@@ -26,6 +26,9 @@ public final class Feeds implements AutoCloseable {
     private final OpenDatabase database;
     private final SinkTypes types;
     private final Supplier<FeedHosts> allowedHosts;
+    /** Takes the hash of an API key. */
+    private final Predicate<String> isKeyRevoked;
+
     private final MeterRegistry registry;
     private final NavigableMap<String, Running> byName = new ConcurrentSkipListMap<>();
 
@@ -37,8 +40,9 @@ public final class Feeds implements AutoCloseable {
 
     private boolean isClosed;
 
-    public Feeds(OpenDatabase database, SinkTypes types, Supplier<FeedHosts> allowedHosts, MeterRegistry registry) {
+    public Feeds(OpenDatabase database, SinkTypes types, Supplier<FeedHosts> allowedHosts, Predicate<String> isKeyRevoked, MeterRegistry registry) {
         this.allowedHosts = allowedHosts;
+        this.isKeyRevoked = isKeyRevoked;
         this.database = database;
         this.types = types;
         this.registry = registry;
@@ -191,7 +195,7 @@ public final class Feeds implements AutoCloseable {
     }
 
     private void start(int feed, FeedDefinition definition) {
-        Delivery delivery = new Delivery(database, feed, definition, types, allowedHosts);
+        Delivery delivery = new Delivery(database, feed, definition, types, allowedHosts, isKeyRevoked);
         delivery.start();
         byName.put(definition.name(), new Running(delivery, new FeedMeters(registry, database.databaseId(), delivery)));
     }

@@ -1,5 +1,6 @@
 package io.ibid.server.feed;
 
+import io.ibid.server.auth.ApiKeys;
 import io.helidon.http.HeaderNames;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -35,12 +36,14 @@ public final class FeedsHandler {
     private static final long UNNAMED = -1;
 
     private final PerDatabase<Feeds> feeds;
+    private final PerDatabase<ApiKeys> keys;
     private final SinkTypes types;
     private final AuditLog audit;
     private final InstantSource clock;
 
-    public FeedsHandler(PerDatabase<Feeds> feeds, SinkTypes types, AuditLog audit, InstantSource clock) {
+    public FeedsHandler(PerDatabase<Feeds> feeds, PerDatabase<ApiKeys> keys, SinkTypes types, AuditLog audit, InstantSource clock) {
         this.feeds = feeds;
+        this.keys = keys;
         this.types = types;
         this.audit = audit;
         this.clock = clock;
@@ -102,7 +105,11 @@ public final class FeedsHandler {
         if (objection != null) {
             throw Fields.invalid(objection);
         }
-        return SinkSecrets.withOwners(type, configured, before, request, role);
+        Value key = before.get(SinkSecrets.SET_BY_KEY);
+        if (DESTINATION.stream().anyMatch(new Fields(request)::has)) {
+            key = role == Role.OPERATOR ? Value.MISSING : Value.of(keys.of(exchange.database()).hashOf(exchange.principal()));
+        }
+        return SinkSecrets.withOwners(type, configured, before, request, role).with(SinkSecrets.SET_BY_KEY, key);
     }
 
     public void updateSink(Exchange exchange) throws InterruptedException {

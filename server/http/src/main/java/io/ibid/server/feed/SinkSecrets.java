@@ -14,6 +14,9 @@ final class SinkSecrets {
     /** Names the secret fields that an administrator has set. */
     private static final String SET_BY_ADMIN = "setByAdmin";
 
+    /** Holds the hash of the API key that has set a feed's destination, unless the operator has. */
+    static final String SET_BY_KEY = "destinationKey";
+
     /** Names the secret fields that a backup has left out. */
     private static final String WITHHELD = "withheld";
 
@@ -29,7 +32,7 @@ final class SinkSecrets {
     static Value.Struct plain(Value.Struct stored) {
         return select(
                         stored,
-                        name -> !List.of(SET_BY_ADMIN, WITHHELD, DESCRIPTION).contains(name))
+                        name -> !List.of(SET_BY_ADMIN, SET_BY_KEY, WITHHELD, DESCRIPTION).contains(name))
                 .build();
     }
 

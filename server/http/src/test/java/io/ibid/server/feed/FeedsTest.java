@@ -385,6 +385,25 @@ class FeedsTest {
     }
 
     @Test
+    void revoking_the_key_that_set_a_destination_pauses_the_feed() throws Exception {
+        server.call("POST", "/api/v5/feed-hosts", "{'hosts':['127.0.0.1']}");
+        String created = server.call("POST", "/api/v5/keys", "{'name':'admin','role':'admin'}").body();
+        String admin = ((Value.Text) ((Value.Struct) Json.parse(created)).get("key")).value();
+        create("f", "", "");
+        server.send("POST", "/api/v5/feeds/f/sink", admin, "{\"url\":\"" + url("g") + "\"}");
+        server.call("POST", "/api/v5/feeds/f/sink", "{'concurrency':2}");
+        server.call("DELETE", "/api/v5/keys/admin", null);
+        server.call("POST", "/api/v5/keys", "{'name':'admin','role':'admin'}");
+        insert(0, 1);
+
+        Wait.until(() -> get("/api/v5/feeds/f").contains("was revoked"));
+        assertThat(accepted).isEmpty();
+        server.call("POST", "/api/v5/feeds/f/sink", "{'url':'" + url("f") + "'}");
+        awaitIdle("f");
+        assertThat(events("f")).hasSize(1);
+    }
+
+    @Test
     void the_operator_limits_the_hosts_of_new_changed_and_existing_feeds() throws Exception {
         String created = server.call("POST", "/api/v5/keys", "{'name':'admin','role':'admin'}")
                 .body();
