@@ -167,7 +167,12 @@ public final class FeedsCommand extends ResourceCommand {
                         Value.Struct.builder()
                                 .put("hosts", new Value.Array(hosts))
                                 .build());
-        print(list, "feeds may send to " + Printable.json(list.get("hosts")) + (list.get("operatorOnly").equals(Value.TRUE) ? ", but only the operator key sets a destination" : ""));
+        print(
+                list,
+                "feeds may send to " + Printable.json(list.get("hosts"))
+                        + (list.get("operatorOnly").equals(Value.TRUE)
+                                ? ", but only the operator key sets a destination"
+                                : ""));
     }
 
     private String name() {

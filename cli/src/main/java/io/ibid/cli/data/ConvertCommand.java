@@ -125,7 +125,9 @@ public final class ConvertCommand implements Callable<Integer> {
     private void convert(DatabaseOptions options, @Nullable StoreKind wanted, @Nullable EncryptionKey newKey) {
         String id = options.databaseId();
         if (newKey != null) {
-            report(id, reencrypts ? KeyChange.reencrypt(options, newKey) : KeyChange.encryptOrReencrypt(options, newKey));
+            report(
+                    id,
+                    reencrypts ? KeyChange.reencrypt(options, newKey) : KeyChange.encryptOrReencrypt(options, newKey));
             return;
         }
         if (decrypts) {

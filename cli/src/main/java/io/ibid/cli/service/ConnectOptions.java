@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
  */
 final class ConnectOptions {
     /** What a peer without a token presents, since a small peer's listener accepts any. */
-    private static final String NO_TOKEN = "development";
+    static final String NO_TOKEN = "development";
 
     @Option(
             names = "--connect",

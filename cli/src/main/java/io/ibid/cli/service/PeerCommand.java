@@ -46,10 +46,11 @@ public final class PeerCommand implements Callable<Integer> {
     @Option(
             names = "--dev-token",
             paramLabel = "T",
+            defaultValue = ConnectOptions.NO_TOKEN,
             description =
                     "Development token for logging in to the --connect servers. Default: on this machine, the one in ~/.ibid/dev-token.")
     @Secret
-    private @Nullable String devToken;
+    private String devToken = ConnectOptions.NO_TOKEN;
 
     @Mixin
     private DiscoveryOptions nearby = new DiscoveryOptions();
@@ -80,12 +81,13 @@ public final class PeerCommand implements Callable<Integer> {
         List<String> listeners = listen.stream()
                 .map(text -> Address.of("--listen", text).toString())
                 .toList();
-        if (connect.hasLogin() && devToken != null) {
+        String givenToken = spec.commandLine().getParseResult().hasMatchedOption("--dev-token") ? devToken : null;
+        if (connect.hasLogin() && givenToken != null) {
             throw CommandFailure.usage("--login cannot be combined with --dev-token");
         }
         DatabaseOptions database = options.secured(DatabaseOptions.peer(options.folder(), options.databaseId()));
         boolean hasSharedKey = database.sharedKey() != null;
-        Consumer<OpenDatabase> connections = connect.forPeer(hasSharedKey, devToken);
+        Consumer<OpenDatabase> connections = connect.forPeer(hasSharedKey, givenToken);
         Consumer<SyncControl> discovery = nearby.check(
                 hasSharedKey || connect.hasUrl(), spec.commandLine().getErr());
         try (ServingProcess process = service.start(database, null, spec.commandLine())) {

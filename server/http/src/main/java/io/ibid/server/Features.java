@@ -293,8 +293,12 @@ final class Features {
     }
 
     private PerDatabase<Feeds> addFeeds(SinkTypes sinks, PerDatabase<ApiKeys> keys) {
-        PerDatabase<Feeds> feeds = databases.attach(database ->
-                new Feeds(database.open(), sinks, () -> FeedHosts.of(database.configuration()), keys.of(database)::isRevoked, metrics.registry()));
+        PerDatabase<Feeds> feeds = databases.attach(database -> new Feeds(
+                database.open(),
+                sinks,
+                () -> FeedHosts.of(database.configuration()),
+                keys.of(database)::isRevoked,
+                metrics.registry()));
         FeedsHandler handler = new FeedsHandler(feeds, keys, sinks, audit, options.clock());
         routes.add(Route.database(POST, "/api/v5/feeds", handler::create));
         routes.add(Route.database(GET, "/api/v5/feeds", handler::list));

@@ -1,6 +1,5 @@
 package io.ibid.server.admin;
 
-import java.util.Collection;
 import io.helidon.http.HeaderNames;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -10,6 +9,7 @@ import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.http.Failure;
 import io.ibid.server.routing.Exchange;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,6 +1,5 @@
 package io.ibid.server.feed;
 
-import java.util.function.Predicate;
 import static io.ibid.core.threshold.StoreThreshold.FEED_ACKNOWLEDGE_MS;
 import static io.ibid.core.threshold.StoreThreshold.FEED_BACKOFF_MS;
 
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -99,7 +99,8 @@ final class Delivery {
             int feed,
             FeedDefinition definition,
             SinkTypes types,
-            Supplier<FeedHosts> allowedHosts, Predicate<String> isKeyRevoked) {
+            Supplier<FeedHosts> allowedHosts,
+            Predicate<String> isKeyRevoked) {
         this.allowedHosts = allowedHosts;
         this.isKeyRevoked = isKeyRevoked;
         this.database = database;

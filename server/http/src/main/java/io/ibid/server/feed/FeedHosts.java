@@ -1,13 +1,13 @@
 package io.ibid.server.feed;
 
-import io.ibid.server.routing.Role;
-import io.ibid.server.http.Failure;
 import static io.ibid.server.threshold.OperationsThreshold.FEED_HOSTS;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.server.database.DatabaseConfiguration;
+import io.ibid.server.http.Failure;
 import io.ibid.server.http.Fields;
+import io.ibid.server.routing.Role;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;

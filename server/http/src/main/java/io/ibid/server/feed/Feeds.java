@@ -40,7 +40,12 @@ public final class Feeds implements AutoCloseable {
 
     private boolean isClosed;
 
-    public Feeds(OpenDatabase database, SinkTypes types, Supplier<FeedHosts> allowedHosts, Predicate<String> isKeyRevoked, MeterRegistry registry) {
+    public Feeds(
+            OpenDatabase database,
+            SinkTypes types,
+            Supplier<FeedHosts> allowedHosts,
+            Predicate<String> isKeyRevoked,
+            MeterRegistry registry) {
         this.allowedHosts = allowedHosts;
         this.isKeyRevoked = isKeyRevoked;
         this.database = database;

@@ -1,6 +1,5 @@
 package io.ibid.server.feed;
 
-import io.ibid.server.auth.ApiKeys;
 import io.helidon.http.HeaderNames;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -9,6 +8,7 @@ import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.value.Value;
 import io.ibid.server.audit.AuditLog;
+import io.ibid.server.auth.ApiKeys;
 import io.ibid.server.database.PerDatabase;
 import io.ibid.server.http.Fields;
 import io.ibid.server.routing.Exchange;
@@ -41,7 +41,8 @@ public final class FeedsHandler {
     private final AuditLog audit;
     private final InstantSource clock;
 
-    public FeedsHandler(PerDatabase<Feeds> feeds, PerDatabase<ApiKeys> keys, SinkTypes types, AuditLog audit, InstantSource clock) {
+    public FeedsHandler(
+            PerDatabase<Feeds> feeds, PerDatabase<ApiKeys> keys, SinkTypes types, AuditLog audit, InstantSource clock) {
         this.feeds = feeds;
         this.keys = keys;
         this.types = types;
@@ -107,7 +108,9 @@ public final class FeedsHandler {
         }
         Value key = before.get(SinkSecrets.SET_BY_KEY);
         if (DESTINATION.stream().anyMatch(new Fields(request)::has)) {
-            key = role == Role.OPERATOR ? Value.MISSING : Value.of(keys.of(exchange.database()).hashOf(exchange.principal()));
+            key = role == Role.OPERATOR
+                    ? Value.MISSING
+                    : Value.of(keys.of(exchange.database()).hashOf(exchange.principal()));
         }
         return SinkSecrets.withOwners(type, configured, before, request, role).with(SinkSecrets.SET_BY_KEY, key);
     }
@@ -227,7 +230,8 @@ public final class FeedsHandler {
 
     public static void showHosts(Exchange exchange) {
         FeedHosts hosts = FeedHosts.of(exchange.database().configuration());
-        exchange.sendJson(200, hosts.isListed() ? hosts.describe() : hosts.describe().with("operatorOnly", Value.TRUE));
+        exchange.sendJson(
+                200, hosts.isListed() ? hosts.describe() : hosts.describe().with("operatorOnly", Value.TRUE));
     }
 
     public void setHosts(Exchange exchange) throws InterruptedException {

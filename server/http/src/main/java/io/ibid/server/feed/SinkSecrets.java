@@ -32,7 +32,8 @@ final class SinkSecrets {
     static Value.Struct plain(Value.Struct stored) {
         return select(
                         stored,
-                        name -> !List.of(SET_BY_ADMIN, SET_BY_KEY, WITHHELD, DESCRIPTION).contains(name))
+                        name -> !List.of(SET_BY_ADMIN, SET_BY_KEY, WITHHELD, DESCRIPTION)
+                                .contains(name))
                 .build();
     }
 

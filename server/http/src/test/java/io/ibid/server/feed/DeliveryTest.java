@@ -95,7 +95,11 @@ class DeliveryTest {
 
     private Feeds deliver(OpenDatabase database) {
         return new Feeds(
-                database, new SinkTypes(List.of(new ScriptedSink())), () -> allowed, key -> false, new SimpleMeterRegistry());
+                database,
+                new SinkTypes(List.of(new ScriptedSink())),
+                () -> allowed,
+                key -> false,
+                new SimpleMeterRegistry());
     }
 
     private static void define(OpenDatabase database, String name) throws InterruptedException {

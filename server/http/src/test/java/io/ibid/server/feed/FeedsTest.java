@@ -370,24 +370,30 @@ class FeedsTest {
 
     @Test
     void until_hosts_are_listed_only_the_operator_sets_a_destination() {
-        String created = server.call("POST", "/api/v5/keys", "{'name':'admin','role':'admin'}").body();
+        String created = server.call("POST", "/api/v5/keys", "{'name':'admin','role':'admin'}")
+                .body();
         String admin = ((Value.Text) ((Value.Struct) Json.parse(created)).get("key")).value();
         create("f", "", "");
         String sink = "{\"type\":\"webhook\",\"url\":\"" + url("g") + "\"}";
         String feed = "{\"name\":\"g\",\"sink\":" + sink + "}";
         assertThat(server.send("POST", "/api/v5/feeds", admin, feed).body()).contains("needs the operator key");
-        assertThat(server.send("POST", "/api/v5/feeds/f/sink", admin, sink).statusCode()).isEqualTo(401);
-        assertThat(server.send("POST", "/api/v5/feeds/f/sink", admin, "{\"concurrency\":2}").statusCode()).isEqualTo(200);
+        assertThat(server.send("POST", "/api/v5/feeds/f/sink", admin, sink).statusCode())
+                .isEqualTo(401);
+        assertThat(server.send("POST", "/api/v5/feeds/f/sink", admin, "{\"concurrency\":2}")
+                        .statusCode())
+                .isEqualTo(200);
         assertThat(get("/api/v5/feed-hosts")).contains("\"operatorOnly\":true");
 
         server.call("POST", "/api/v5/feed-hosts", "{'hosts':['127.0.0.1']}");
-        assertThat(server.send("POST", "/api/v5/feeds", admin, feed).statusCode()).isEqualTo(201);
+        assertThat(server.send("POST", "/api/v5/feeds", admin, feed).statusCode())
+                .isEqualTo(201);
     }
 
     @Test
     void revoking_the_key_that_set_a_destination_pauses_the_feed() throws Exception {
         server.call("POST", "/api/v5/feed-hosts", "{'hosts':['127.0.0.1']}");
-        String created = server.call("POST", "/api/v5/keys", "{'name':'admin','role':'admin'}").body();
+        String created = server.call("POST", "/api/v5/keys", "{'name':'admin','role':'admin'}")
+                .body();
         String admin = ((Value.Text) ((Value.Struct) Json.parse(created)).get("key")).value();
         create("f", "", "");
         server.send("POST", "/api/v5/feeds/f/sink", admin, "{\"url\":\"" + url("g") + "\"}");
