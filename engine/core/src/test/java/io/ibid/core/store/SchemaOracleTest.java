@@ -269,7 +269,8 @@ public final class SchemaOracleTest {
             try {
                 writer.run(transaction, text, Value.NULL);
             } catch (IbidException refusal) {
-                assertThat(refusal).hasMessageContaining("COUNTER, which cannot");
+                // Without a declaration, a stored counter or list decides what fits.
+                assertThat(refusal.getMessage()).containsAnyOf("COUNTER, which cannot", "needs a string _id");
                 transaction.rollbackToSavepoint();
             }
         }
