@@ -2,6 +2,7 @@ package io.ibid.server.auth;
 
 import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.Ditto;
 import io.ibid.DittoAttachment;
@@ -59,6 +60,16 @@ final class ForbiddenSeedsTest {
         app.close();
         server.close();
         provider.close();
+    }
+
+    @Test
+    void do_nothing_needs_no_right_for_a_stored_document() throws IOException {
+        become(Seeder.WAITER);
+        run(SEED);
+        run("INSERT INTO menu DOCUMENTS ({'_id': 'pie', 'price': 1}) ON ID CONFLICT DO NOTHING");
+        assertThat(run(MENU)).isEqualTo(PIE);
+        assertThatThrownBy(() -> run("INSERT INTO menu DOCUMENTS ({'_id': 'tea'}) ON ID CONFLICT DO NOTHING"))
+                .hasMessageContaining("write permissions do not cover");
     }
 
     @ParameterizedTest

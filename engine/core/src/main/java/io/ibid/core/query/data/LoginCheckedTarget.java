@@ -20,8 +20,17 @@ public final class LoginCheckedTarget extends WriteCheckedTarget {
     @Override
     public @Nullable DocumentId insert(
             String collection, Value.Struct document, Typing typing, Conflict policy, boolean initial) {
+        if (policy == Conflict.NOTHING && !initial && isForbiddenAndStored(collection, document.get("_id"), typing)) {
+            return null; // the statement writes nothing, and so needs no right
+        }
         return initial
                 ? target.seed(collection, document, typing, id -> mayWrite.test(collection, id))
                 : super.insert(collection, document, typing, policy, false);
+    }
+
+    private boolean isForbiddenAndStored(String collection, Value id, Typing typing) {
+        return !(id instanceof Value.Missing)
+                && !mayWrite.test(collection, DocumentId.of(id))
+                && source().find(collection, DocumentId.of(id), typing) != null;
     }
 }
