@@ -46,6 +46,18 @@ class MistakenMutationTest {
             DELETE FROM bills WHERE _id NOT IN [:keep]                                      | write IN :keep
             DELETE FROM bills WHERE _id NOT IN ('c', :keep)                                 | excludes nothing
             DELETE FROM bills WHERE _id NOT IN :numbers                                     | pass values such as "a"
+            DELETE FROM bills WHERE _id NOT IN (['a', 'b'])                                 | without parentheses
+            DELETE FROM bills WHERE _id NOT IN (deserialize_json('["a"]'))                  | without parentheses
+            DELETE FROM bills WHERE _id NOT IN (array_concat(:keep, :empty))                | without parentheses
+            DELETE FROM bills WHERE _id NOT IN array_concat(:numbers, :empty)               | excludes nothing
+            DELETE FROM bills WHERE "job" != 'j1'                                           | does not test the field job
+            DELETE FROM bills WHERE "job" NOT IN :keep                                      | does not test the field job
+            EVICT FROM bills WHERE "owner" IS NOT NULL                                      | write the name without quotes
+            UPDATE bills SET total = 0 WHERE 'due' > :five                                  | write the name without quotes
+            UPDATE bills SET total = CASE WHEN tip > 0 THEN total + tip END                 | write ELSE total
+            UPDATE bills SET total = CASE WHEN total > 0 THEN total + :none ELSE 0 END      | an operand is NULL
+            UPDATE bills SET job = :five AND total = 0                                      | separate assignments by commas
+            UPDATE bills SET paid = true AND total = 0                                      | separate assignments by commas
             DELETE FROM bills USE IDS :keep                                                 | write USE IDS LIST :keep
             DELETE FROM bills WHERE deletedAt IS NOT NULL                                   | deletedAt IS NOT NULL AND deletedAt IS NOT MISSING
             EVICT FROM bills WHERE NOT (deletedAt IS NULL)                                  | a missing field is not NULL
@@ -78,6 +90,12 @@ class MistakenMutationTest {
             UPDATE bills SET lines = ARRAY {'_id': l._id, 'more': l.more} FOR l IN lines WHEN l.n > 1 END | abc
             UPDATE bills SET owners = [owner] WHERE owners IS MISSING                       | abc
             DELETE FROM bills WHERE _id NOT IN :keep                                        | c
+            DELETE FROM bills WHERE _id NOT IN deserialize_json('["a"]')                    | bc
+            DELETE FROM bills WHERE pair NOT IN ([3, 4])                                    | a
+            DELETE FROM bills WHERE 'all' != :five AND 'job' != job                         | abc
+            DELETE FROM bills WHERE 'job' = :five OR total = 10                             | b
+            UPDATE bills SET total = CASE WHEN tip > 0 THEN total + tip ELSE NULL END       | abc
+            UPDATE bills SET paid = total = 0 AND job = 'j1'                                | abc
             DELETE FROM bills WHERE _id NOT IN :empty                                       | abc
             DELETE FROM bills WHERE deletedAt IS NOT NULL AND deletedAt IS NOT MISSING      | b
             DELETE FROM bills WHERE deletedAt IS NOT NULL AND total < 30                    | b

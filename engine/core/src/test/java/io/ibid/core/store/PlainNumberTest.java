@@ -40,6 +40,13 @@ final class PlainNumberTest {
     }
 
     @Test
+    void an_increment_of_a_number_in_a_string_fails() {
+        server.insert("'100'");
+        assertThatThrownBy(() -> server.run("UPDATE c APPLY items INCREMENT BY -1")).hasMessageContaining("SET it to a number");
+        assertThat(server.items()).isEqualTo("'100'");
+    }
+
+    @Test
     void strict_mode_gives_its_number_to_the_counter_too() {
         device.insert("10");
         assertThat(server.run(StatementOptions.STRICT, "UPDATE c SET items = 100", "SELECT items FROM c"))

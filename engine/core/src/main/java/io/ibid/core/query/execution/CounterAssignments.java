@@ -67,6 +67,11 @@ record CounterAssignments(Typing typing, Value.Struct arguments, Scope scope) {
         if (stored == null) {
             return modification;
         }
+        if (stored.field(path) instanceof Value.Text(String text) && isNumeral(text)) {
+            throw new IbidException(
+                    ErrorCode.QUERY_EVALUATION,
+                    path + " is the string \"" + text + "\", so the increment would start from 0. SET it to a number first");
+        }
         FieldType type = stored.typeAt(path);
         if (modification instanceof Modification.PnIncrement increment && type == FieldType.COUNTER) {
             if (type.asCount(increment.amount()) instanceof Value.Int(long amount)) {
@@ -82,6 +87,11 @@ record CounterAssignments(Typing typing, Value.Struct arguments, Scope scope) {
             return new Modification.PnIncrement(path, Value.of(increment.amount()));
         }
         return modification;
+    }
+
+    private static boolean isNumeral(String text) {
+        return text.chars().anyMatch(c -> c >= '0' && c <= '9')
+                && text.chars().allMatch(c -> (c >= '0' && c <= '9') || c == '-' || c == '.');
     }
 
     private static boolean isFraction(Value value) {

@@ -63,7 +63,9 @@ final class LostValues {
         }
         Value stored = row.field(path);
         if (isLostToNull && !Truth.isAbsent(stored)) {
-            throw loss(path.toString(), row, "an operand is NULL or does not fit", "coalesce(operand, default)");
+            throw operand instanceof Expression.Case choice && choice.otherwise() == null
+                    ? loss(path.toString(), row, "a CASE without ELSE gives NULL", "ELSE " + path)
+                    : loss(path.toString(), row, "an operand is NULL or does not fit", "coalesce(operand, default)");
         }
         String lost =
                 Truth.isMissing(value) && !Truth.isMissing(stored) ? path.toString() : inField(path, stored, value);
@@ -83,12 +85,16 @@ final class LostValues {
         }
     }
 
-    /** Returns whether an operand is an operation, a comprehension or a strict function of the assigned field itself. */
+    /**
+     * Returns whether an operand is an operation, a comprehension or a strict function of the assigned field itself, or a
+     * CASE with such a result.
+     */
     private static boolean calculatesWith(Expression operand, Path path) {
         Function function = operand instanceof Expression.Call call ? Functions.find(call.name()) : null;
         return (operand instanceof Expression.Operation
                         || operand instanceof Expression.ArrayComprehension
                         || operand instanceof Expression.ObjectComprehension
+                        || (operand instanceof Expression.Case choice && hasCalculatedResult(choice, path))
                         || (function != null && function.strict()))
                 && Trees.any(
                         operand,
@@ -99,6 +105,12 @@ final class LostValues {
                         node -> (node instanceof Expression.Literal literal && Truth.isNull(literal.value()))
                                 || (node instanceof Expression.Call call
                                         && call.name().equals("nullif")));
+    }
+
+    private static boolean hasCalculatedResult(Expression.Case choice, Path path) {
+        Expression otherwise = choice.otherwise();
+        return choice.branches().stream().anyMatch(branch -> calculatesWith(branch.result(), path))
+                || (otherwise != null && calculatesWith(otherwise, path));
     }
 
     /** Returns the path of the first value that an omission removes from a field, or null. A MAP keeps omitted keys. */

@@ -1,5 +1,7 @@
 package io.ibid.core.query.execution;
 
+import io.ibid.core.query.expression.Compiled;
+import io.ibid.core.query.preparation.SelectionRisks.QuotedName;
 import io.ibid.core.error.NearestName;
 import io.ibid.core.query.cursor.Cursor;
 import io.ibid.core.query.data.Navigation;
@@ -69,9 +71,10 @@ final class SelectionCheck implements Cursor {
         if (!rows.next()) {
             return false;
         }
-        boolean readsFields = risks.condition() != null || !fields.isEmpty() || !exclusions.isEmpty();
+        boolean readsFields = risks.condition() != null || !fields.isEmpty() || !exclusions.isEmpty() || !risks.quotedNames().isEmpty();
         Row row = readsFields ? fetchCurrent() : execution.current();
         requireSameAsInSql(row);
+        risks.quotedNames().forEach(quoted -> requireNoField(quoted, row));
         if (isFirstRow) {
             // "Insert what is not there yet" begins with an empty collection.
             risks.negated()
@@ -212,7 +215,7 @@ final class SelectionCheck implements Cursor {
     /** Returns whether the question is settled, and fails if no document has a value of the arguments' type. */
     private boolean hasRightType(Exclusion exclusion, Row row) {
         RiskyField field = exclusion.field();
-        List<Value> values = argumentsOf(exclusion.values());
+        List<Value> values = presentElements(exclusion.values());
         if (values.isEmpty() || !field.term().equals(selected) || selected.system()) {
             return true;
         }
@@ -235,7 +238,8 @@ final class SelectionCheck implements Cursor {
         throw execution.error(
                 "no " + field.path() + " in " + selected.collection() + " has the type of "
                         + WriteCheck.shown(doubted.getFirst()) + ", so this list excludes nothing; pass values such as "
-                        + WriteCheck.shown(Navigation.field(row, field.path())),
+                        + WriteCheck.shown(Navigation.field(row, field.path()))
+ + (sample instanceof Value.Array ? ", or write the array after IN without parentheses" : ""),
                 exclusion.values().at());
     }
 
@@ -252,16 +256,20 @@ final class SelectionCheck implements Cursor {
         return Comparison.order(stored, given) != Comparison.NONE;
     }
 
-    private List<Value> argumentsOf(Expression array) {
-        List<Value> values = array instanceof Expression.ArrayLiteral list
-                ? list.elements().stream()
-                        .filter(ArrayArgument::isArgument)
-                        .map(element -> ArrayArgument.valueOf(element, execution.arguments))
-                        .toList()
-                : ArrayArgument.valueOf(array, execution.arguments) instanceof Value.Array(List<Value> elements)
-                        ? elements
-                        : List.of();
-        return values.stream().filter(value -> !Truth.isAbsent(value)).toList();
+    private List<Value> presentElements(Compiled array) {
+        return scope.evaluateSilently(array) instanceof Value.Array(List<Value> elements)
+                ? elements.stream().filter(value -> !Truth.isAbsent(value)).toList()
+                : List.of();
+    }
+
+    private void requireNoField(QuotedName quoted, Row row) {
+        Path path = Path.of(quoted.name());
+        if (has(row, path)) {
+            throw execution.error(
+                    "quotes make a string, so this condition does not test the field " + path
+                            + "; write the name without quotes, or in backticks",
+                    quoted.at());
+        }
     }
 
     /** Returns the whole document of a selected row, or null if it is a husk that the caller does not see. */

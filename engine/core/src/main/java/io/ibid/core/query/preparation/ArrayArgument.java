@@ -45,14 +45,14 @@ public record ArrayArgument(Expression element, String remedy) {
     }
 
     /** Returns whether an expression is a parameter, or a member of one. */
-    public static boolean isArgument(Expression expression) {
+    private static boolean isArgument(Expression expression) {
         return expression instanceof Expression.Member member
                 ? isArgument(member.base())
                 : expression instanceof Expression.Parameter;
     }
 
     /** Returns the value of an expression that {@link #isArgument}. */
-    public static Value valueOf(Expression argument, Value.Struct arguments) {
+    private static Value valueOf(Expression argument, Value.Struct arguments) {
         return argument instanceof Expression.Member member
                 ? Navigation.member(valueOf(member.base(), arguments), member.name())
                 : arguments.get(((Expression.Parameter) argument).name());

@@ -2,6 +2,8 @@ package io.ibid.core.query.preparation;
 
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.query.syntax.Expression.Operator;
 import io.ibid.core.query.access.Access;
 import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.access.RowRequirements;
@@ -214,6 +216,7 @@ final class MutationPlanner {
         changes.add(
                 switch (assignment) {
                     case Assignment.Set set -> {
+                        requireNoJoinedAssignment(set.value());
                         warnAboutEmptyObject(set, path, writeTyping(target));
                         Compiled operand = assigned(set.value(), binder, finder);
                         Expression value = operand.expression();
@@ -231,6 +234,27 @@ final class MutationPlanner {
                     case Assignment.Default reset -> new Program.Change(at, ChangeKind.DEFAULT, path, null);
                     case Assignment.Nested nested -> throw new AssertionError(nested);
                 });
+    }
+
+    /** Rejects {@code SET a = 1 AND b = 2}, which would assign the value of a condition to {@code a} alone. */
+    private void requireNoJoinedAssignment(Expression value) {
+        if (!(value instanceof Expression.And(int at, List<Expression> operands))) {
+            return;
+        }
+        Expression first = operands.getFirst();
+        boolean beginsWithValue = first instanceof Expression.Literal
+                || first instanceof Expression.Parameter
+                || (first instanceof Expression.Operation operation && !operation.operator().isComparison());
+        if (beginsWithValue
+                && operands.get(1) instanceof Expression.Operation next
+                && next.operator() == Operator.EQUAL
+                && next.left() instanceof Expression.Names) {
+            throw preparation.error(
+                    ErrorCode.QUERY_INVALID,
+                    "AND makes one condition of this value; separate assignments by commas, or begin the condition with"
+                            + " its comparison",
+                    next.left().at());
+        }
     }
 
     private Compiled assigned(Expression written, Binder binder, RiskFinder finder) {

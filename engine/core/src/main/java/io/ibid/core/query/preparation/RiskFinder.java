@@ -1,5 +1,7 @@
 package io.ibid.core.query.preparation;
 
+import io.ibid.core.query.syntax.Expression.Operator;
+import io.ibid.core.query.preparation.SelectionRisks.QuotedName;
 import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.plan.Term;
@@ -24,6 +26,7 @@ final class RiskFinder {
     private final List<Term> assignedFrom = new ArrayList<>();
     private final List<RiskyField> fields = new ArrayList<>();
     private final List<Exclusion> exclusions = new ArrayList<>();
+    private final List<QuotedName> quotedNames = new ArrayList<>();
     private final List<SelectionRisks.Operand> operands = new ArrayList<>();
     private final List<Path> assigned = new ArrayList<>();
     private final List<String> variables = new ArrayList<>();
@@ -93,7 +96,8 @@ final class RiskFinder {
                 List.copyOf(negated),
                 List.copyOf(assignedFrom),
                 List.copyOf(fields),
-                List.copyOf(exclusions));
+                List.copyOf(exclusions),
+List.copyOf(quotedNames));
         return risks.isEmpty() ? SelectionRisks.NONE : risks;
     }
 
@@ -108,6 +112,11 @@ final class RiskFinder {
 
     /** @param isAbsenceSeen whether MISSING in place of the expression can have another effect than to select nothing */
     private void visit(Expression expression, Effect effect, boolean isAbsenceSeen) {
+        if (levels.size() == 1
+                && testedOperand(expression, effect) instanceof Expression.Literal(int at, Value.Text(String name))
+                && readsNoDocument(expression)) {
+            quotedNames.add(new QuotedName(at, name));
+        }
         switch (expression) {
             case Expression.Names path -> {
                 if (isAbsenceSeen && effect != Effect.WIDENS) {
@@ -142,6 +151,29 @@ final class RiskFinder {
         }
     }
 
+    /**
+     * Returns the left operand of a test that may select every document if that operand is a constant, or null. An
+     * equality with the wrong constant selects nothing, unless it is negated.
+     */
+    private static @Nullable Expression testedOperand(Expression test, Effect effect) {
+        return switch (test) {
+            case Expression.Operation operation
+            when operation.operator().isComparison() ->
+                operation.operator() == Operator.EQUAL && effect == Effect.WIDENS ? null : operation.left();
+            case Expression.InList in -> effect.reversedIf(in.negated()) == Effect.WIDENS ? null : in.operand();
+            case Expression.InArray in -> effect.reversedIf(in.negated()) == Effect.WIDENS ? null : in.operand();
+            case Expression.IsNull none -> none.operand();
+            case Expression.IsMissing missing -> missing.operand();
+            case Expression.Between between -> between.operand();
+            case Expression.Match match -> match.operand();
+            default -> null;
+        };
+    }
+
+    private static boolean readsNoDocument(Expression written) {
+        return !Trees.any(written, node -> node instanceof Expression.Names || node instanceof Expression.Subquery);
+    }
+
     private void visitChildren(Expression parent, Effect effect, boolean isAbsenceSeen) {
         Trees.forEachChild(parent, child -> visit(child, effect, isAbsenceSeen));
     }
@@ -162,12 +194,26 @@ final class RiskFinder {
         }
         visit(array, effect, isAbsenceSeen);
         RiskyField field = fieldOf(value, false);
-        boolean hasArguments = array instanceof Expression.ArrayLiteral list
-                ? list.elements().stream().anyMatch(ArrayArgument::isArgument)
-                : ArrayArgument.isArgument(array);
-        if (effect != Effect.WIDENS && field != null && hasArguments && levels.size() == 1) {
-            exclusions.add(new Exclusion(field, array));
+        Expression doubted = effect != Effect.WIDENS && levels.size() == 1 ? doubtedValues(array) : null;
+        if (field != null && doubted != null) {
+            exclusions.add(new Exclusion(field, preparation.compiled(preparation.binder(List.of()).bind(doubted, "IN"))));
         }
+    }
+
+    /** Returns the part of an array whose type the author may have mistaken, or null. A scalar literal shows its type. */
+    private static @Nullable Expression doubtedValues(Expression array) {
+        if (!(array instanceof Expression.ArrayLiteral list)) {
+            return readsNoDocument(array) ? array : null;
+        }
+        List<Expression> doubted = list.elements().stream()
+                .filter(element -> readsNoDocument(element)
+                        && Trees.any(
+                                element,
+                                node -> node instanceof Expression.Parameter
+                                        || node instanceof Expression.Call
+                                        || node instanceof Expression.ArrayLiteral))
+                .toList();
+        return doubted.isEmpty() ? null : new Expression.ArrayLiteral(list.at(), doubted);
     }
 
     /**

@@ -22,9 +22,10 @@ public record SelectionRisks(
         List<Term> negated,
         List<Term> assignedFrom,
         List<RiskyField> fields,
-        List<Exclusion> exclusions) {
+        List<Exclusion> exclusions,
+        List<QuotedName> quotedNames) {
     public static final SelectionRisks NONE =
-            new SelectionRisks(null, List.of(), List.of(), List.of(), List.of(), List.of());
+            new SelectionRisks(null, List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
 
     public record Operand(Compiled written, NullTests tests) {}
 
@@ -36,11 +37,15 @@ public record SelectionRisks(
     public record RiskyField(int at, Term term, Path path, boolean isLink) {}
 
     /**
-     * {@code field NOT IN …} with arguments, which holds for every document if their values have the wrong type.
+     * {@code field NOT IN …} with arguments or computed values, which holds for every document if they have the
+     * wrong type.
      *
-     * @param values an argument that is an array, or an array literal of arguments
+     * @param values gives the array of those values, and reads no document
      */
-    public record Exclusion(RiskyField field, Expression values) {}
+    public record Exclusion(RiskyField field, Compiled values) {}
+
+    /** A string that a condition tests in place of a field, as in {@code "status" != 'open'}. */
+    public record QuotedName(int at, String name) {}
 
     public boolean isEmpty() {
         return condition == null
@@ -48,6 +53,7 @@ public record SelectionRisks(
                 && negated.isEmpty()
                 && assignedFrom.isEmpty()
                 && fields.isEmpty()
-                && exclusions.isEmpty();
+                && exclusions.isEmpty()
+&& quotedNames.isEmpty();
     }
 }
