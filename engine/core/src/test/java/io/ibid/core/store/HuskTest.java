@@ -192,6 +192,23 @@ class HuskTest {
     }
 
     @Test
+    void an_upsert_of_some_fields_brings_back_no_fragment() {
+        run(here, "DELETE FROM c WHERE _id = 2");
+        run(other, "INSERT INTO c DOCUMENTS ({'_id': 2, 'note': 'x'}) ON ID CONFLICT DO UPDATE");
+        sync();
+        assertThat(run(other, "SELECT * FROM c WHERE _id = 2")).isEmpty();
+        assertThat(husks()).contains("{\"_id\":2,\"note\":\"x\"}");
+    }
+
+    @Test
+    void an_upsert_of_all_fields_overrules_a_concurrent_deletion() {
+        run(here, "DELETE FROM c WHERE _id = 2");
+        run(other, "INSERT INTO c DOCUMENTS ({'_id': 2, 'n': 2, 'note': 'x'}) ON ID CONFLICT DO UPDATE");
+        sync();
+        assertThat(run(here, "SELECT * FROM c WHERE _id = 2")).containsExactly("{\"_id\":2,\"n\":2,\"note\":\"x\"}");
+    }
+
+    @Test
     void a_forbidden_husk_fails_no_deletion() {
         here.store.transact(transaction -> {
             Target checked = new WriteCheckedTarget(

@@ -270,6 +270,18 @@ public final class Transaction implements Target {
         written(pending, target, "Insert");
     }
 
+    /** Returns whether a given value has each field of a stored one, also in the objects that both have. */
+    private static boolean hasAllFields(Value given, Value stored) {
+        if (given instanceof Value.Struct fields && stored instanceof Value.Struct former) {
+            for (int i = 0; i < former.size(); i++) {
+                if (!hasAllFields(fields.get(former.name(i)), former.value(i))) {
+                    return false;
+                }
+            }
+        }
+        return !(given instanceof Value.Missing);
+    }
+
     /** Writes a document over a visible one, and returns whether that has written anything. */
     private boolean upsert(Pending pending, Record record, Value.Struct given, Typing typing, Conflict policy) {
         if (!typing.mayRead()) {
@@ -287,8 +299,9 @@ public final class Transaction implements Target {
             return false;
         }
         Edit edit = edit(pending, target);
-        // Differences are an update: if they overruled a concurrent DELETE, the document would return as a fragment.
-        if (seen == null || isHusk(record)) {
+        // A part is an update: if it overruled a concurrent DELETE, the document would return as a fragment.
+        boolean isWhole = seen == null && hasAllFields(document, record.row(Typing.FLEXIBLE).document());
+        if (isWhole || isHusk(record)) {
             edit.insert(hideHusks());
         }
         if (seen == null) {
