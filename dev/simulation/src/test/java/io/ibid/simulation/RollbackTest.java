@@ -254,7 +254,7 @@ class RollbackTest extends SessionFixture {
         connect();
         open(device);
         restart(device, server);
-        lab.write(device, t -> Lab.set(t, "cars", "order", "count", "none"));
+        lab.write(device, t -> Lab.set(t, "cars", "order", "count", Value.FALSE));
         assertThat(conflicts(device)).isEqualTo(Value.MISSING);
 
         PowerCutStorage backup = device.disk().copy(7);
