@@ -18,7 +18,7 @@ public final class DittoMutableCounter extends DittoCounter {
         return edit.value(path) instanceof Number number ? number.doubleValue() : 0;
     }
 
-    /** Adds the amount, which may be negative. If the field is not a counter yet, a new one starts at 0. */
+    /** Adds the amount, which may be negative. A plain number is the start value, and an absent field starts at 0. */
     public void increment(double amount) {
         edit.increment(path, amount);
     }

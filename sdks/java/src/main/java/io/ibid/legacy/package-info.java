@@ -28,7 +28,7 @@
  * <ul>
  *   <li>{@code set(value, true)}, which sets a default, writes only when the field has no local value. Ditto gives such
  *       a write the oldest possible timestamp, so that any other write wins.
- *   <li>Incrementing a field that holds a plain number starts a separate counter at 0 and logs a warning, as in DQL.
+ *   <li>Incrementing a field that holds a plain number makes a counter that starts at that number, as in DQL.
  *   <li>Argument names may contain only letters, digits and {@code _}.
  * </ul>
  */

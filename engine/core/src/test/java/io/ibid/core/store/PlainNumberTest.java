@@ -42,7 +42,8 @@ final class PlainNumberTest {
     @Test
     void an_increment_of_a_number_in_a_string_fails() {
         server.insert("'100'");
-        assertThatThrownBy(() -> server.run("UPDATE c APPLY items INCREMENT BY -1")).hasMessageContaining("SET it to a number");
+        assertThatThrownBy(() -> server.run("UPDATE c APPLY items INCREMENT BY -1"))
+                .hasMessageContaining("SET it to a number");
         assertThat(server.items()).isEqualTo("'100'");
     }
 

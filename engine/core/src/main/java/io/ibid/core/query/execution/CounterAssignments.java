@@ -70,7 +70,8 @@ record CounterAssignments(Typing typing, Value.Struct arguments, Scope scope) {
         if (stored.field(path) instanceof Value.Text(String text) && isNumeral(text)) {
             throw new IbidException(
                     ErrorCode.QUERY_EVALUATION,
-                    path + " is the string \"" + text + "\", so the increment would start from 0. SET it to a number first");
+                    path + " is the string \"" + text
+                            + "\", so the increment would start from 0. SET it to a number first");
         }
         FieldType type = stored.typeAt(path);
         if (modification instanceof Modification.PnIncrement increment && type == FieldType.COUNTER) {

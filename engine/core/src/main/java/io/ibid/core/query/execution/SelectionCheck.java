@@ -1,7 +1,5 @@
 package io.ibid.core.query.execution;
 
-import io.ibid.core.query.expression.Compiled;
-import io.ibid.core.query.preparation.SelectionRisks.QuotedName;
 import io.ibid.core.error.NearestName;
 import io.ibid.core.query.cursor.Cursor;
 import io.ibid.core.query.data.Navigation;
@@ -9,15 +7,16 @@ import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Comparison;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.plan.Term;
-import io.ibid.core.query.preparation.ArrayArgument;
 import io.ibid.core.query.preparation.NullTests;
 import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.preparation.SelectionRisks;
 import io.ibid.core.query.preparation.SelectionRisks.Exclusion;
+import io.ibid.core.query.preparation.SelectionRisks.QuotedName;
 import io.ibid.core.query.preparation.SelectionRisks.RiskyField;
 import io.ibid.core.query.preparation.WriteCheck;
 import io.ibid.core.query.syntax.Expression;
@@ -71,7 +70,10 @@ final class SelectionCheck implements Cursor {
         if (!rows.next()) {
             return false;
         }
-        boolean readsFields = risks.condition() != null || !fields.isEmpty() || !exclusions.isEmpty() || !risks.quotedNames().isEmpty();
+        boolean readsFields = risks.condition() != null
+                || !fields.isEmpty()
+                || !exclusions.isEmpty()
+                || !risks.quotedNames().isEmpty();
         Row row = readsFields ? fetchCurrent() : execution.current();
         requireSameAsInSql(row);
         risks.quotedNames().forEach(quoted -> requireNoField(quoted, row));
@@ -239,7 +241,7 @@ final class SelectionCheck implements Cursor {
                 "no " + field.path() + " in " + selected.collection() + " has the type of "
                         + WriteCheck.shown(doubted.getFirst()) + ", so this list excludes nothing; pass values such as "
                         + WriteCheck.shown(Navigation.field(row, field.path()))
- + (sample instanceof Value.Array ? ", or write the array after IN without parentheses" : ""),
+                        + (sample instanceof Value.Array ? ", or write the array after IN without parentheses" : ""),
                 exclusion.values().at());
     }
 

@@ -3,7 +3,6 @@ package io.ibid.core.query.preparation;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
 import io.ibid.core.error.ErrorCode;
-import io.ibid.core.query.syntax.Expression.Operator;
 import io.ibid.core.query.access.Access;
 import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.access.RowRequirements;
@@ -21,6 +20,7 @@ import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Command.Assignment;
 import io.ibid.core.query.syntax.Command.Step;
 import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.query.syntax.Expression.Operator;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.FieldType;
@@ -244,7 +244,8 @@ final class MutationPlanner {
         Expression first = operands.getFirst();
         boolean beginsWithValue = first instanceof Expression.Literal
                 || first instanceof Expression.Parameter
-                || (first instanceof Expression.Operation operation && !operation.operator().isComparison());
+                || (first instanceof Expression.Operation operation
+                        && !operation.operator().isComparison());
         if (beginsWithValue
                 && operands.get(1) instanceof Expression.Operation next
                 && next.operator() == Operator.EQUAL

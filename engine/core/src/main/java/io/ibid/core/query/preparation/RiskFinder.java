@@ -1,14 +1,14 @@
 package io.ibid.core.query.preparation;
 
-import io.ibid.core.query.syntax.Expression.Operator;
-import io.ibid.core.query.preparation.SelectionRisks.QuotedName;
 import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.preparation.SelectionRisks.Exclusion;
+import io.ibid.core.query.preparation.SelectionRisks.QuotedName;
 import io.ibid.core.query.preparation.SelectionRisks.RiskyField;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.query.syntax.Expression.Operator;
 import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
@@ -97,7 +97,7 @@ final class RiskFinder {
                 List.copyOf(assignedFrom),
                 List.copyOf(fields),
                 List.copyOf(exclusions),
-List.copyOf(quotedNames));
+                List.copyOf(quotedNames));
         return risks.isEmpty() ? SelectionRisks.NONE : risks;
     }
 
@@ -196,7 +196,8 @@ List.copyOf(quotedNames));
         RiskyField field = fieldOf(value, false);
         Expression doubted = effect != Effect.WIDENS && levels.size() == 1 ? doubtedValues(array) : null;
         if (field != null && doubted != null) {
-            exclusions.add(new Exclusion(field, preparation.compiled(preparation.binder(List.of()).bind(doubted, "IN"))));
+            exclusions.add(new Exclusion(
+                    field, preparation.compiled(preparation.binder(List.of()).bind(doubted, "IN"))));
         }
     }
 

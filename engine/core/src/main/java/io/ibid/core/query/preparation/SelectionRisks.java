@@ -2,7 +2,6 @@ package io.ibid.core.query.preparation;
 
 import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.plan.Term;
-import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.value.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +53,6 @@ public record SelectionRisks(
                 && assignedFrom.isEmpty()
                 && fields.isEmpty()
                 && exclusions.isEmpty()
-&& quotedNames.isEmpty();
+                && quotedNames.isEmpty();
     }
 }

@@ -300,7 +300,8 @@ public final class Transaction implements Target {
         }
         Edit edit = edit(pending, target);
         // A part is an update: if it overruled a concurrent DELETE, the document would return as a fragment.
-        boolean isWhole = seen == null && hasAllFields(document, record.row(Typing.FLEXIBLE).document());
+        boolean isWhole = seen == null
+                && hasAllFields(document, record.row(Typing.FLEXIBLE).document());
         if (isWhole || isHusk(record)) {
             edit.insert(hideHusks());
         }
