@@ -142,6 +142,7 @@ class BadDayTest {
                 "--http=127.0.0.1:" + port,
                 "--peer=127.0.0.1:0",
                 "--api-key=" + OPERATOR,
+                "--webhook-database=staff=shop",
                 "--auth-webhook=staff=http://127.0.0.1:" + webhook.getAddress().getPort());
     }
 
