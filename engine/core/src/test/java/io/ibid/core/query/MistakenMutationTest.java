@@ -58,6 +58,7 @@ class MistakenMutationTest {
             UPDATE bills SET total = CASE WHEN total > 0 THEN total + :none ELSE 0 END      | an operand is NULL
             UPDATE bills SET job = :five AND total = 0                                      | separate assignments by commas
             UPDATE bills SET paid = true AND total = 0                                      | separate assignments by commas
+            DELETE FROM bills WHERE 1 NOT IN (pair)                                         | write NOT IN pair
             DELETE FROM bills USE IDS :keep                                                 | write USE IDS LIST :keep
             DELETE FROM bills WHERE deletedAt IS NOT NULL                                   | deletedAt IS NOT NULL AND deletedAt IS NOT MISSING
             EVICT FROM bills WHERE NOT (deletedAt IS NULL)                                  | a missing field is not NULL
@@ -96,6 +97,7 @@ class MistakenMutationTest {
             DELETE FROM bills WHERE 'job' = :five OR total = 10                             | b
             UPDATE bills SET total = CASE WHEN tip > 0 THEN total + tip ELSE NULL END       | abc
             UPDATE bills SET paid = total = 0 AND job = 'j1'                                | abc
+            DELETE FROM bills WHERE [2, 1] NOT IN (pair) OR total NOT IN (tip)              | ab
             DELETE FROM bills WHERE _id NOT IN :empty                                       | abc
             DELETE FROM bills WHERE deletedAt IS NOT NULL AND deletedAt IS NOT MISSING      | b
             DELETE FROM bills WHERE deletedAt IS NOT NULL AND total < 30                    | b

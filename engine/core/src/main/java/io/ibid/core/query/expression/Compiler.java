@@ -41,7 +41,7 @@ public final class Compiler {
     private int unknowns;
 
     private boolean quiet;
-    private boolean requiresKeys;
+    private boolean isWriting;
     private boolean hasVolatileCall;
     private boolean isAfterSave;
     private int variables;
@@ -124,13 +124,13 @@ public final class Compiler {
         return new Scope.Layout(terms, variables, caches);
     }
 
-    /** Sets whether the following object literals fail on a key that is no string, instead of leaving its pair out. */
-    public void setRequiresKeys(boolean requiresKeys) {
-        this.requiresKeys = requiresKeys;
+    /** Sets whether the following expressions decide what a mutation writes, and so fail on evident mistakes. */
+    public void setWriting(boolean isWriting) {
+        this.isWriting = isWriting;
     }
 
-    boolean requiresKeys() {
-        return requiresKeys;
+    boolean isWriting() {
+        return isWriting;
     }
 
     String text() {

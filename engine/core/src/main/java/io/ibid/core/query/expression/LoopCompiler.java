@@ -104,7 +104,7 @@ final class LoopCompiler {
 
     private Evaluator key(Expression key) {
         Evaluator name = compiler.compile(key);
-        if (!compiler.requiresKeys() || name instanceof Evaluator.Constant(Value.Text text)) {
+        if (!compiler.isWriting() || name instanceof Evaluator.Constant(Value.Text text)) {
             return name;
         }
         String remedy = key instanceof Expression.Field field && field.path().depth() == 1

@@ -1,5 +1,6 @@
 package io.ibid.core.query.expression;
 
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.function.Arithmetic;
 import io.ibid.core.query.function.Casts;
@@ -7,6 +8,7 @@ import io.ibid.core.query.function.Comparison;
 import io.ibid.core.query.function.DateOrder;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.MerkleSet;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
@@ -119,6 +121,30 @@ public final class OperatorCompiler {
     Evaluator inList(Expression.InList in) {
         Evaluator operand = compiler.compile(in.operand());
         List<Evaluator> elements = compiler.compileAll(in.elements());
+        if (compiler.isWriting()
+                && in.negated()
+                && elements.size() == 1
+                && in.elements().getFirst() instanceof Expression.Field field) {
+            elements = List.of(rejectingArray(elements.getFirst(), operand, field));
+        }
+        return inList(operand, elements);
+    }
+
+    /** In {@code x NOT IN (tags)} the author has meant the elements of the field, unless x is an array too. */
+    private Evaluator rejectingArray(Evaluator element, Evaluator operand, Expression.Field field) {
+        String text = compiler.text();
+        return scope -> {
+            Value value = element.evaluate(scope);
+            if (value instanceof Value.Array && !(operand.evaluate(scope) instanceof Value.Array)) {
+                String remedy =
+                        "the only element of this list is the array " + field.path() + "; write NOT IN " + field.path();
+                throw QueryException.at(ErrorCode.QUERY_EVALUATION, remedy, text, field.at());
+            }
+            return value;
+        };
+    }
+
+    private static Evaluator inList(Evaluator operand, List<Evaluator> elements) {
         List<Value> constants = new ArrayList<>();
         for (Evaluator element : elements) {
             if (element instanceof Evaluator.Constant constant) {

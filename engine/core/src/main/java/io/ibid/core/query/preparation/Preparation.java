@@ -93,7 +93,7 @@ public final class Preparation {
 
     private void setWriting(boolean isWriting) {
         this.isWriting = isWriting;
-        compiler.setRequiresKeys(isWriting);
+        compiler.setWriting(isWriting);
     }
 
     /** Returns whether the current clause decides what a mutation writes. */
