@@ -62,6 +62,11 @@ final class ClusterOptions {
                             + " of --http.")
     private @Nullable String address;
 
+    @Option(
+            names = "--new-cluster",
+            description = "Found the cluster of --cluster-key although the brokers already hold another one.")
+    private boolean isNew;
+
     @Mixin
     private ObjectStoreOptions objectStore = new ObjectStoreOptions();
 
@@ -74,6 +79,7 @@ final class ClusterOptions {
             return true;
         }
         requireAbsent("--cluster-key", keyFile != null);
+        requireAbsent("--new-cluster", isNew);
         requireAbsent("--kafka-config", configFile != null);
         requireAbsent("--cluster-address", address != null);
         requireAbsent("--object-store and its options", objectStore.isGiven());
@@ -99,7 +105,7 @@ final class ClusterOptions {
     /** Reads and checks the files, without connecting. */
     NodeOptions node(
             DatabaseOptions main, String name, NodeOptions.Upstream upstream, @Nullable ArchiveSettings archive) {
-        return new NodeOptions(kafka(), key(), main, name, objectStore(), upstream, archive);
+        return new NodeOptions(kafka(), key(), main, name, objectStore(), upstream, archive, isNew);
     }
 
     private ObjectStoreSettings objectStore() {

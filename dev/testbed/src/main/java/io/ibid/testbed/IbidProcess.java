@@ -152,6 +152,11 @@ public final class IbidProcess extends ChildProcess {
         if (arguments.stream().noneMatch(argument -> argument.matches("--(dev-token|login|auth-webhook|oidc).*"))) {
             command.addAll(List.of("--dev-token", apiKey)); // and not the one in the user's home folder
         }
+        // The brokers may hold other clusters, beside which a release before 0.7.0 founds one without being told.
+        if (classPath.startsWith(System.getProperty("java.class.path"))
+                && arguments.stream().anyMatch(argument -> argument.startsWith("--cluster-key"))) {
+            command.add("--new-cluster");
+        }
         return command;
     }
 

@@ -206,7 +206,11 @@ class ObjectStoreTest {
         Path patient = Files.writeString(folder.resolve("kafka.properties"), "default.api.timeout.ms=120000");
         return with(
                 options,
-                List.of("--kafka=" + TestKafka.bootstrap(), "--cluster-key=" + file, "--kafka-config=" + patient));
+                List.of(
+                        "--kafka=" + TestKafka.bootstrap(),
+                        "--cluster-key=" + file,
+                        "--new-cluster",
+                        "--kafka-config=" + patient));
     }
 
     private static String[] with(String[] options, List<String> more) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param main the database of requests that name none. The other databases get folders beside its folder
  * @param name the name that operators and devices see for this server
+ * @param mayFoundBesideOthers whether this server may found its cluster on brokers that already hold another
  */
 public record NodeOptions(
         KafkaSettings kafka,
@@ -25,8 +26,9 @@ public record NodeOptions(
         String name,
         @Nullable ObjectStoreSettings objectStore,
         Upstream upstream,
-        @Nullable ArchiveSettings archive) {
-    /** Creates the options of a server without an archive. */
+        @Nullable ArchiveSettings archive,
+        boolean mayFoundBesideOthers) {
+    /** Creates the options of a server without an archive, whose brokers may hold other clusters. */
     public NodeOptions(
             KafkaSettings kafka,
             ClusterKey key,
@@ -34,7 +36,7 @@ public record NodeOptions(
             String name,
             @Nullable ObjectStoreSettings objectStore,
             Upstream upstream) {
-        this(kafka, key, main, name, objectStore, upstream, null);
+        this(kafka, key, main, name, objectStore, upstream, null, /* mayFoundBesideOthers= */ true);
     }
 
     /**

@@ -65,12 +65,14 @@ final class Startup {
             if (isRestart()) {
                 throw lost("the topic " + topics.control());
             }
-            if (!clusters.isEmpty()) {
-                LOG.warn(
-                        "Founding the new cluster {}, although these brokers already hold {}. To join an existing cluster,"
-                                + " start with its key file and an empty data folder",
-                        clusterId,
-                        clusters.size() == 1 ? "the cluster " + clusters.getFirst() : clusters.size() + " others");
+            if (!clusters.isEmpty() && !options.mayFoundBesideOthers()) {
+                throw new IbidException(
+                        ErrorCode.VALIDATION,
+                        "--cluster-key fits no cluster on these brokers, which hold "
+                                + (clusters.size() == 1
+                                        ? "the cluster " + clusters.getFirst()
+                                        : clusters.size() + " clusters")
+                                + "; use the key file of the other servers, or add --new-cluster to found another");
             }
             topics.create(topics.control());
         }

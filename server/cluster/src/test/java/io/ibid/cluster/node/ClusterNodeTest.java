@@ -295,6 +295,11 @@ class ClusterNodeTest {
 
         assertRefused(cluster.options("b", "dmeo"), "the cluster has no database dmeo, only demo", "--database demo");
         assertRefused(cluster.options("b", "DEMO"), "--database demo");
+        DatabaseOptions empty = cluster.options("c", "demo").main();
+        assertRefused(
+                new NodeOptions(cluster.kafka, ClusterKey.random(), empty, "c", null, options.upstream(), null, false),
+                "fits no cluster",
+                "--new-cluster");
         assertRefused(
                 new NodeOptions(cluster.kafka, ClusterKey.random(), options.main(), "a", null, options.upstream()),
                 "belongs to the cluster " + cluster.key.clusterId(),
