@@ -39,6 +39,8 @@ public final class Edit implements FieldWriter {
     private final VersionVector before;
     private Supplier<String> name = () -> "a document";
 
+    private Runnable beforeWrite = () -> {};
+
     /** Null unless the statement has begun with {@link #create}. */
     private @Nullable Creation creation;
 
@@ -67,6 +69,12 @@ public final class Edit implements FieldWriter {
     /** Sets how errors name the document. */
     public Edit naming(Supplier<String> documentName) {
         name = documentName;
+        return this;
+    }
+
+    /** Sets a check that precedes the write of each cell, and stops a long edit by throwing. */
+    public Edit checking(Runnable check) {
+        beforeWrite = check;
         return this;
     }
 
@@ -492,6 +500,7 @@ public final class Edit implements FieldWriter {
     }
 
     private void write(SlotKey key, Cell cell) {
+        beforeWrite.run();
         requireCapacity();
         record(dot);
         document.hint = null;
@@ -499,6 +508,7 @@ public final class Edit implements FieldWriter {
     }
 
     private void write(SlotKey key, Slot.Builder othersCells, Cell own) {
+        beforeWrite.run();
         requireCapacity();
         record(dot);
         document.hint = null;

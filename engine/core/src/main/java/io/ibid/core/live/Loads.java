@@ -125,6 +125,11 @@ final class Loads {
         }
 
         @Override
+        public void spend(long steps) {
+            check();
+        }
+
+        @Override
         public boolean reserve(long bytes) {
             boolean fits = queries.memory().tryReserve(bytes);
             memoryBytes += fits ? bytes : 0;

@@ -422,6 +422,11 @@ public final class ColumnQuery implements RowFilter {
         }
 
         @Override
+        public void spend(long steps) {
+            limits.spend(steps);
+        }
+
+        @Override
         public boolean reserve(long bytes) {
             return limits.reserve(bytes);
         }

@@ -391,6 +391,7 @@ public final class Statement {
         Target writable = access == null ? target : new RestrictedTarget(target, access, limits);
         Execution execution = execution(arguments, scope, writable::source);
         try {
+            target.reportWorkTo(limits);
             checkAliases(writable::source, scope);
             requireComparable(arguments);
             return switch (program) {
@@ -402,6 +403,7 @@ public final class Statement {
         } catch (RuntimeException failure) {
             throw execution.withPrefix(failure);
         } finally {
+            target.reportWorkTo(null);
             scope.releaseMemory();
         }
     }

@@ -157,6 +157,9 @@ public enum QueryThreshold implements Threshold {
     /** A date_range or an array_range with more elements fails. */
     DATE_RANGE_ELEMENTS(Range.limit(10_000)),
 
+    /** A SELECT with more joins is rejected whatever {@code #max_joins} says: planning takes quadratic time. */
+    JOINS(Range.limit(100)),
+
     /** A longer LIKE pattern is invalid: over long strings it would take seconds. */
     LIKE_PATTERN_CHARS(Range.limit(4_096)),
 

@@ -111,6 +111,8 @@ class QueryThresholdTest {
     }
 
     private void checkEvaluationLimits() {
+        String join = "/*+ {\"#max_joins\": 1000} */ SELECT a._id FROM c a JOIN c b ON b._id = a._id";
+        assertLimit(QueryThreshold.JOINS, 1, join, join + " JOIN c ON c._id = a._id");
         assertLimit(QueryThreshold.FUNCTION_RESULT_BYTES, 6, "SELECT repeat('ä', 3)", "SELECT repeat('ä', 4)");
         assertLimit(
                 QueryThreshold.DATE_RANGE_ELEMENTS,

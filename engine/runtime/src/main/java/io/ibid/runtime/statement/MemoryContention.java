@@ -13,6 +13,7 @@ public final class MemoryContention extends IbidException {
 
     /** Returns whether a statement failed for this reason. */
     public static boolean caused(Throwable failure) {
-        return failure instanceof MemoryContention || failure.getCause() instanceof MemoryContention;
+        Throwable cause = failure.getCause();
+        return failure instanceof MemoryContention || (cause != null && caused(cause));
     }
 }

@@ -16,6 +16,9 @@ public final class StatementLimits implements Limits {
     /** Reading the clock costs more than testing most rows, so it is read once per this many checks. */
     private static final int CHECKS_PER_CLOCK = 64;
 
+    /** Long work reads the clock once per this many steps, which take about a millisecond. */
+    private static final long STEPS_PER_CLOCK = 1 << 16;
+
     private final Clock clock;
     private final long nowMs;
     private final long startedNs;
@@ -30,6 +33,7 @@ public final class StatementLimits implements Limits {
     private long reserved;
     private long resultBytes;
     private int checks;
+    private long steps;
 
     /**
      * @param timeoutMs 0 for no limit
@@ -62,6 +66,15 @@ public final class StatementLimits implements Limits {
     @Override
     public void check() {
         if (++checks % CHECKS_PER_CLOCK == 0) {
+            awaitPermit();
+        }
+    }
+
+    @Override
+    public void spend(long more) {
+        steps += more;
+        if (steps >= STEPS_PER_CLOCK) {
+            steps = 0;
             awaitPermit();
         }
     }

@@ -22,6 +22,9 @@ public interface Target {
      */
     Source source();
 
+    /** Sets the limits to which the following writes report their work; null for none. */
+    default void reportWorkTo(@Nullable WorkLimits limits) {}
+
     /**
      * Announces the documents that are inserted next, so that their ids can be looked up together. It has no effect on
      * the result, and never rejects a document.

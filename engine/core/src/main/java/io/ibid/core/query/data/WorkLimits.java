@@ -15,6 +15,14 @@ public interface WorkLimits {
     void check();
 
     /**
+     * Reports work whose size a value decides, such as matching a string. Limits with a deadline check it after enough
+     * work, and throw as {@link #check} does.
+     *
+     * @param steps about one for each character or element that is visited
+     */
+    default void spend(long steps) {}
+
+    /**
      * Reserves memory for a sort, a group or a result that cannot stream. Returns false if the statement or the process
      * has reached its limit.
      */

@@ -37,6 +37,11 @@ public class WriteCheckedTarget implements Target {
     }
 
     @Override
+    public void reportWorkTo(@Nullable WorkLimits limits) {
+        target.reportWorkTo(limits);
+    }
+
+    @Override
     public Source source() {
         return target.source();
     }

@@ -52,7 +52,7 @@ public final class SettingsExecution {
         }
         LikePattern like = LikePattern.compile(pattern.pattern(), pattern.escape(), pattern.ignoringCase());
         return settings.showAll().stream()
-                .filter(setting -> like != null && like.matches(setting.name()))
+                .filter(setting -> like != null && like.matches(setting.name(), scope.limits))
                 .toList();
     }
 

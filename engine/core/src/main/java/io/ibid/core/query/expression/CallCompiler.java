@@ -1,5 +1,6 @@
 package io.ibid.core.query.expression;
 
+import io.ibid.core.query.data.WorkLimits;
 import com.google.re2j.Pattern;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -72,11 +73,13 @@ final class CallCompiler {
                 values[i] = arguments[i].evaluate(scope);
             }
             scope.callAt = at;
+            Value result;
             try {
-                return function.apply(values, scope);
+                result = function.apply(values, scope);
             } catch (IbidException failure) {
                 throw compiler.placed(failure, at);
             }
+            return scope.visit(result);
         }
     }
 
@@ -157,7 +160,7 @@ final class CallCompiler {
                 RegularExpressions::compile,
                 RegularExpressions::fault);
         return scope -> patterns.match(
-                text.evaluate(scope), scope, (pattern, s) -> pattern.matcher(s).find());
+                text.evaluate(scope), scope, RegularExpressions::finds);
     }
 
     Evaluator match(Expression.Match match) {
@@ -178,7 +181,7 @@ final class CallCompiler {
             return scope -> patterns.match(
                     operand.evaluate(scope),
                     scope,
-                    (pattern, s) -> pattern.matcher(s).matches());
+                    RegularExpressions::matches);
         }
         boolean ignoreCase = match.kind() == Expression.MatchKind.ILIKE;
         Patterns<LikePattern> patterns = new Patterns<>(
@@ -217,7 +220,7 @@ final class CallCompiler {
     }
 
     private interface Matcher<P> {
-        boolean matches(P pattern, String text);
+        boolean matches(P pattern, String text, WorkLimits limits);
     }
 
     /**
@@ -226,6 +229,8 @@ final class CallCompiler {
      * one, and an invalid one counts as a value of the wrong type.
      */
     private static final class Patterns<P> {
+        private static final int COMPILE_STEPS = 4_096;
+
         private final Compiler compiler;
         private final Expression written;
         private final Evaluator pattern;
@@ -276,7 +281,7 @@ final class CallCompiler {
 
         Value match(Value subject, Scope scope, Matcher<P> matcher) {
             if (constant != null && subject instanceof Value.Text(String text)) {
-                return Value.of(matcher.matches(constant, text));
+                return Value.of(matcher.matches(constant, text, scope.limits));
             }
             Value patternText = pattern.evaluate(scope);
             Value optionText = option.evaluate(scope);
@@ -292,7 +297,7 @@ final class CallCompiler {
                 return scope.wrongType(name);
             }
             P compiled = compiled(scope, expression, flags);
-            return compiled == null ? scope.wrongType(name) : Value.of(matcher.matches(compiled, text));
+            return compiled == null ? scope.wrongType(name) : Value.of(matcher.matches(compiled, text, scope.limits));
         }
 
         private @Nullable P compiled(Scope scope, String expression, String flags) {
@@ -302,6 +307,7 @@ final class CallCompiler {
                 P pattern = (P) last.pattern;
                 return pattern;
             }
+            scope.limits.spend(COMPILE_STEPS + (long) expression.length());
             P made = maker.make(expression, flags);
             if (made == null && fixed) {
                 throw invalid(expression, flags);

@@ -33,6 +33,7 @@ public final class Compiler {
     private final Map<String, Integer> parameterSlots = new LinkedHashMap<>();
     private final List<Expression.Parameter> keys = new ArrayList<>(0);
     private final List<PeerFunction> peerFunctions = new ArrayList<>(0);
+    private final FoldingLimits folding = new FoldingLimits();
     private final Scope constants;
     private final OperatorCompiler operators;
     private final CallCompiler calls;
@@ -66,8 +67,8 @@ public final class Compiler {
         loops = new LoopCompiler(this);
     }
 
-    private static Scope newConstants() {
-        return new Scope(new Scope.Layout(0, 0, 0), new Value[0], Limits.of(0, 0));
+    private Scope newConstants() {
+        return new Scope(new Scope.Layout(0, 0, 0), new Value[0], folding);
     }
 
     /** Finishes compiling, and adds the warnings of the folded constants to those of the statement. */
@@ -196,7 +197,7 @@ public final class Compiler {
     public Evaluator compile(Expression expression) {
         int before = unknowns;
         Evaluator evaluator = node(expression);
-        if (unknowns != before || evaluator instanceof Evaluator.Constant) {
+        if (unknowns != before || evaluator instanceof Evaluator.Constant || folding.isExhausted()) {
             return evaluator;
         }
         try {
@@ -243,7 +244,7 @@ public final class Compiler {
             case Expression.Variable variable -> {
                 unknowns++;
                 int slot = variable.slot();
-                yield scope -> scope.variables[slot];
+                yield scope -> scope.visit(scope.variables[slot]);
             }
             case Expression.GroupKey key -> {
                 unknowns++;
@@ -318,7 +319,7 @@ public final class Compiler {
             case Expression.OuterValue outer -> {
                 unknowns++;
                 int slot = outer.slot();
-                yield scope -> scope.outerValues.get(slot);
+                yield scope -> scope.visit(scope.outerValues.get(slot));
             }
             case Expression.SubqueryCall call -> subquery(call);
             case Expression.Subquery subquery -> throw new AssertionError("unbound " + subquery.text());
@@ -348,7 +349,7 @@ public final class Compiler {
         unknowns++;
         parameterPlaces.putIfAbsent(parameter.name(), parameter.at());
         int slot = parameterSlots.computeIfAbsent(parameter.name(), name -> parameterSlots.size());
-        return scope -> scope.parameters[slot];
+        return scope -> scope.visit(scope.parameters[slot]);
     }
 
     private Evaluator field(Expression.Field field) {

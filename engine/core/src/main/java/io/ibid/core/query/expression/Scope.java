@@ -30,6 +30,12 @@ public final class Scope implements Invocation, MisfitListener {
     private static final Value[] NONE = new Value[0];
     private static final int SEARCH_QUERIES_MAX = 64;
 
+    /** The work on a shorter string is no more than that on a row, for which the limits are checked anyway. */
+    private static final int SHORT_TEXT_CHARS = 256;
+
+    /** The steps that are assumed for the nested values of an array or an object, since counting them costs as much. */
+    private static final int CONTAINER_STEPS = 4_096;
+
     /** The current row of each FROM term; null for the unmatched side of an outer join. */
     public final @Nullable Row[] rows;
 
@@ -116,6 +122,22 @@ public final class Scope implements Invocation, MisfitListener {
         } finally {
             warnings = kept;
         }
+    }
+
+    /** Returns a value that an expression is about to use, and reports that work to the limits. */
+    Value visit(Value value) {
+        if (value instanceof Value.Text(String text)) {
+            if (text.length() > SHORT_TEXT_CHARS) {
+                limits.spend(text.length());
+            }
+        } else if (value instanceof Value.Array(List<Value> elements)) {
+            limits.spend(CONTAINER_STEPS + (long) elements.size());
+        } else if (value instanceof Value.Struct struct) {
+            limits.spend(CONTAINER_STEPS + (long) struct.size());
+        } else if (value instanceof Value.Binary binary) {
+            limits.spend(binary.bytes().length);
+        }
+        return value;
     }
 
     /** Returns the memory account. It is created on demand, because most executions keep no rows. */
@@ -209,6 +231,11 @@ public final class Scope implements Invocation, MisfitListener {
     @Override
     public long nowMs() {
         return limits.nowMs();
+    }
+
+    @Override
+    public Limits limits() {
+        return limits;
     }
 
     @Override

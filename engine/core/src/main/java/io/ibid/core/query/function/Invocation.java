@@ -1,5 +1,6 @@
 package io.ibid.core.query.function;
 
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.search.SearchMatcher;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
@@ -10,6 +11,9 @@ public interface Invocation {
 
     /** Returns milliseconds since 1970, constant during one execution. */
     long nowMs();
+
+    /** Returns the limits to which a function reports work that is more than linear in its arguments. */
+    WorkLimits limits();
 
     /** Returns the value of {@code request_info()}, constant during one execution. */
     Value request();

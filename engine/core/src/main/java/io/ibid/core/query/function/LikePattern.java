@@ -1,5 +1,6 @@
 package io.ibid.core.query.function;
 
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.threshold.QueryThreshold;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class LikePattern {
 
     private static final int ANY_ONE = -1;
+    private static final int ATTEMPTS_PER_REPORT = 64;
     private static final int[] EMPTY = new int[0];
 
     private final int[][] segments;
@@ -22,10 +24,17 @@ public final class LikePattern {
     /** The segments as plain strings, which match faster; null if the pattern has a {@code _} or ignores case. */
     private final String @Nullable [] plain;
 
+    /** The searches for the plain segments. */
+    private final TextSearch[] searches;
+
     private LikePattern(int[][] segments, boolean ignoreCase, String @Nullable [] plain) {
         this.segments = segments;
         this.ignoreCase = ignoreCase;
         this.plain = plain;
+        this.searches = new TextSearch[plain == null ? 0 : plain.length];
+        for (int i = 0; plain != null && i < plain.length; i++) {
+            searches[i] = new TextSearch(plain[i]);
+        }
     }
 
     /**
@@ -77,11 +86,11 @@ public final class LikePattern {
     }
 
     /** Returns whether the pattern matches the whole string. */
-    public boolean matches(String text) {
-        return plain != null ? matchesPlain(text, plain) : matchesFolded(text);
+    public boolean matches(String text, WorkLimits limits) {
+        return plain != null ? matchesPlain(text, plain) : matchesFolded(text, limits);
     }
 
-    private static boolean matchesPlain(String text, String[] parts) {
+    private boolean matchesPlain(String text, String[] parts) {
         if (parts.length == 1) {
             return text.equals(parts[0]);
         }
@@ -90,7 +99,7 @@ public final class LikePattern {
         }
         int at = parts[0].length();
         for (int i = 1; i < parts.length - 1; i++) {
-            int found = text.indexOf(parts[i], at);
+            int found = searches[i].in(text, at);
             if (found < 0) {
                 return false;
             }
@@ -100,7 +109,7 @@ public final class LikePattern {
         return text.length() - last.length() >= at && text.endsWith(last);
     }
 
-    private boolean matchesFolded(String text) {
+    private boolean matchesFolded(String text, WorkLimits limits) {
         int[] points = text.codePoints().toArray();
         if (ignoreCase) {
             for (int i = 0; i < points.length; i++) {
@@ -120,7 +129,9 @@ public final class LikePattern {
         for (int i = 1; i < segments.length - 1; i++) {
             int[] segment = segments[i];
             while (at + segment.length <= end && !fits(points, at, segment)) {
-                at++;
+                if (++at % ATTEMPTS_PER_REPORT == 0) {
+                    limits.spend((long) ATTEMPTS_PER_REPORT * segment.length);
+                }
             }
             if (at + segment.length > end) {
                 return false;

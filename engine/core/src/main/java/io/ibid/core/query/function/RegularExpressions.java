@@ -1,5 +1,6 @@
 package io.ibid.core.query.function;
 
+import io.ibid.core.query.data.WorkLimits;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
@@ -14,6 +15,8 @@ public final class RegularExpressions {
 
     /** The rest of a repetition after its opening brace. */
     private static final Pattern TIMES = Pattern.compile("[0-9]{1,9}(,[0-9]{0,9})?\\}");
+
+    private static final int TIMES_CHARS_MAX = 20;
 
     private RegularExpressions() {}
 
@@ -52,6 +55,16 @@ public final class RegularExpressions {
         return compiled(ofSimilar(pattern, escape), 0);
     }
 
+    /** Returns whether an expression matches anywhere in a string. */
+    public static boolean finds(Pattern pattern, String text, WorkLimits limits) {
+        return pattern.matcher(MeteredText.of(text, pattern.programSize(), limits)).find();
+    }
+
+    /** Returns whether an expression matches a whole string. */
+    public static boolean matches(Pattern pattern, String text, WorkLimits limits) {
+        return pattern.matcher(MeteredText.of(text, pattern.programSize(), limits)).matches();
+    }
+
     private static String ofSimilar(String pattern, int escape) {
         StringBuilder expression = new StringBuilder("\\A(?:");
         boolean inClass = false;
@@ -72,7 +85,7 @@ public final class RegularExpressions {
                     case '(' -> expression.append("(?:");
                     case '|', ')', '*', '+', '?' -> expression.appendCodePoint(c);
                     case '{' -> {
-                        Matcher times = TIMES.matcher(pattern.substring(i));
+                        Matcher times = TIMES.matcher(pattern.substring(i, Math.min(pattern.length(), i + TIMES_CHARS_MAX)));
                         if (times.lookingAt()) {
                             expression.append('{').append(times.group());
                             i += times.end();

@@ -231,7 +231,7 @@ final class TextFunctions {
         Pattern pattern = RegularExpressions.compile(expression, flags);
         return pattern == null
                 ? in.wrongType("regexp_like")
-                : Value.of(pattern.matcher(text).find());
+                : Value.of(RegularExpressions.finds(pattern, text, in.limits()));
     }
 
     static int utf8Length(String text) {

@@ -1,5 +1,6 @@
 package io.ibid.core.query.preparation;
 
+import io.ibid.core.threshold.QueryThreshold;
 import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
@@ -38,6 +39,13 @@ final class FromClause {
 
     FromClause(Preparation preparation, Command.Select select) {
         this.preparation = preparation;
+        if (QueryThreshold.JOINS.isExceededBy(select.joins().size())) {
+            throw preparation.error(
+                    QUERY_EVALUATION,
+                    "Too many joins: a SELECT may have at most " + QueryThreshold.JOINS.value()
+                            + ", and #max_joins cannot raise that",
+                    select.joins().get(QueryThreshold.JOINS.intValue()).at());
+        }
         terms.add(preparation.firstTerm(select));
         for (Command.Join join : select.joins()) {
             if (join.kind() == Command.JoinKind.RIGHT && !steps.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
@@ -77,6 +78,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Transaction implements Target {
 
+    /** Writing a cell takes about as long as visiting this many characters. */
+    private static final int CELL_STEPS = 128;
+
     private final Head head;
     private final Image image;
     private final WriteSettings settings;
@@ -92,6 +96,7 @@ public final class Transaction implements Target {
 
     private List<Warning> warnings = new ArrayList<>();
     private @Nullable Source source;
+    private @Nullable WorkLimits limits;
     private int sidePutsAtSavepoint;
     private final Author epochAuthor;
     private final int opening;
@@ -125,6 +130,17 @@ public final class Transaction implements Target {
             source = new TransactionSource(image, settings.reading(), pendings, head.source(settings.reading()));
         }
         return source;
+    }
+
+    @Override
+    public void reportWorkTo(@Nullable WorkLimits statementLimits) {
+        limits = statementLimits;
+    }
+
+    private void spend(long steps) {
+        if (limits != null) {
+            limits.spend(steps);
+        }
     }
 
     /** Marks the moment before a statement. The writes before it can no longer be undone separately. */
@@ -373,7 +389,7 @@ public final class Transaction implements Target {
         // The event is the same for every writer, so a discarded version is no reason for a new author.
         Dot dot = new Dot(HybridClock.timeFor(pending.before(), tick()), epochAuthor.actor(opening));
         Document target = pending.document(image);
-        Edit edit = target.edit(dot, pending.before());
+        Edit edit = target.edit(dot, pending.before()).checking(() -> spend(CELL_STEPS));
         if (!(isLocal ? edit.localSeed(content) : edit.initial(pending.key.collection(), pending.key.id(), content))) {
             return false;
         }
@@ -391,10 +407,10 @@ public final class Transaction implements Target {
             return false;
         }
         Row row = record.row(typing);
+        WideValue.check(given, typing, settings);
         List<Modification> modifications = new ArrayList<>(given);
         for (int i = 0; i < given.size(); i++) {
             if (given.get(i) instanceof Modification.Set set) {
-                WideValue.check(set.value(), typing, settings);
                 Value value = set.isArgument() && WholeFloats.mayHaveIntegers(set.value())
                         ? WholeFloats.keep(set.value(), row.field(set.path()))
                         : set.value();
@@ -648,6 +664,7 @@ public final class Transaction implements Target {
             markRevivedReferences(pending, kept);
         }
         return document.edit(event(pending, document.vv()), pending.before())
+                .checking(() -> spend(CELL_STEPS))
                 .naming(() -> "document " + Json.write(pending.key.id().value()) + " in " + pending.key.collection());
     }
 
@@ -732,6 +749,7 @@ public final class Transaction implements Target {
     private void written(Pending pending, VersionVector vv, Encoded encoded, String verb) {
         wrote(pending, encoded, vv);
         DocumentSize.check(pending.key.id(), encoded, settings, verb, warnings);
+        spend(encoded.valueBytes());
         if (ManyWriters.deserveWarning(vv.size()) && !encoded.isTombstone()) {
             warnings.add(new Warning(
                     pending.key.id().value(),

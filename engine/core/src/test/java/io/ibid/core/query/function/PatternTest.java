@@ -1,5 +1,6 @@
 package io.ibid.core.query.function;
 
+import io.ibid.core.query.expression.Limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.QueryThreshold;
@@ -24,10 +25,10 @@ class PatternTest {
             String subject = ignoreCase ? text.replace('a', 'A') : text;
             LikePattern compiled = LikePattern.compile(pattern, '\\', ignoreCase);
             assertThat(compiled).isNotNull();
-            assertThat(compiled.matches(subject))
+            assertThat(compiled.matches(subject, Limits.of(0, 0)))
                     .as("'%s' LIKE '%s'", subject, pattern)
                     .isEqualTo(backtrack(pattern, 0, text, 0));
-            assertThat(!compiled.matches(subject)
+            assertThat(!compiled.matches(subject, Limits.of(0, 0))
                             || subject.startsWith(compiled.beginning().text()))
                     .isTrue();
         }

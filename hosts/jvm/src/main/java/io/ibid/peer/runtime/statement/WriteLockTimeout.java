@@ -16,6 +16,7 @@ public final class WriteLockTimeout extends IbidException {
 
     /** Returns whether a statement failed for this reason. */
     public static boolean caused(Throwable failure) {
-        return failure instanceof WriteLockTimeout || failure.getCause() instanceof WriteLockTimeout;
+        Throwable cause = failure.getCause();
+        return failure instanceof WriteLockTimeout || (cause != null && caused(cause));
     }
 }

@@ -1,0 +1,127 @@
+package io.ibid.core.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.data.Target;
+import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.query.Statement;
+import io.ibid.core.query.execution.Result;
+import io.ibid.core.value.Value;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A statement can be stopped within its work on one document. */
+class LongWorkTest {
+    private final TestStore store = new TestStore(1);
+
+    /** Limits whose time is up after a number of steps. */
+    private static final class StepDeadline implements Limits {
+        private long stepsLeft;
+
+        StepDeadline(long steps) {
+            stepsLeft = steps;
+        }
+
+        @Override
+        public void spend(long steps) {
+            stepsLeft -= steps;
+            if (stepsLeft < 0) {
+                throw new IbidException(ErrorCode.QUERY_EXECUTION, "the time is up");
+            }
+        }
+
+        @Override
+        public void check() {}
+
+        @Override
+        public boolean reserve(long bytes) {
+            return true;
+        }
+
+        @Override
+        public void release(long bytes) {}
+
+        @Override
+        public long nowMs() {
+            return 0;
+        }
+    }
+
+    private void run(String statement, Value argument, long steps) {
+        Statement prepared = Statement.prepare(statement, StatementOptions.FLEXIBLE);
+        Value.Struct arguments = Value.Struct.EMPTY.with("a", statement.contains(":a") ? argument : Value.MISSING);
+        store.transact(transaction -> {
+            try (Result result = prepared.execute((Target) transaction, arguments, new StepDeadline(steps))) {
+                result.rest();
+            }
+        });
+    }
+
+    private static Value numbers(int count) {
+        return new Value.Array(
+                IntStream.range(0, count).<Value>mapToObj(Value::of).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "regexp_like(:a, '(a?){150}b')",
+                ":a SIMILAR TO '%(a?){150}b'",
+                ":a LIKE '%' || repeat('a_', 500) || 'b%'",
+                ":a ILIKE '%' || repeat('a', 1000) || 'b%'"
+            })
+    void a_match_stops_at_the_deadline(String condition) {
+        assertThatThrownBy(() -> run("SELECT " + condition, Value.of("a".repeat(100_000)), 500_000))
+                .hasMessage("the time is up");
+    }
+
+    @Test
+    void a_long_match_of_constants_is_left_to_the_execution() {
+        assertThatThrownBy(() -> run("SELECT regexp_like(repeat('a', 1000000), '(a?){150}b')", Value.NULL, 2_000_000))
+                .hasMessage("the time is up");
+    }
+
+    @Test
+    void many_uses_of_a_large_argument_stop_at_the_deadline() {
+        assertThatThrownBy(() -> run("SELECT " + ":a = :a AND ".repeat(100) + "true", numbers(10_000), 500_000))
+                .hasMessage("the time is up");
+    }
+
+    @Test
+    void the_write_of_a_list_stops_at_the_deadline() {
+        String insert = "INSERT INTO COLLECTION c (l LIST) DOCUMENTS ({'_id': 1, 'l': :a})";
+        assertThatThrownBy(() -> run(insert, numbers(2_000), 200_000)).hasMessageStartingWith("the time is up");
+    }
+
+    @Test
+    void nested_lists_that_cannot_fit_are_refused_before_they_are_written() {
+        String insert = "INSERT INTO COLLECTION c (l LIST OF LIST) DOCUMENTS ({'l': [" + ":a, ".repeat(19) + ":a]})";
+        assertThatThrownBy(() -> run(insert, numbers(10_000), 1_000_000)).hasMessageContaining("its size is at least");
+    }
+
+    @Test
+    void the_assignments_of_an_update_count_together() {
+        run("INSERT INTO c DOCUMENTS ({'_id': 1})", Value.NULL, Long.MAX_VALUE);
+        StringBuilder update = new StringBuilder("UPDATE c SET n = 1");
+        IntStream.range(0, 20).forEach(i -> update.append(", f").append(i).append(" = :a"));
+        assertThatThrownBy(() -> run(update + " WHERE _id = 1", Value.of("a".repeat(1 << 20)), Long.MAX_VALUE))
+                .hasMessageContaining("its size is at least");
+    }
+
+    @Test
+    void the_estimate_of_a_list_is_below_its_stored_size() {
+        run("INSERT INTO COLLECTION c (l LIST) DOCUMENTS ({'_id': 1, 'l': :a})", numbers(100), Long.MAX_VALUE);
+        Statement select = Statement.prepare("SELECT * FROM c", StatementOptions.FLEXIBLE);
+        store.transact(transaction -> {
+            try (Result result = select.execute((Target) transaction, Value.Struct.EMPTY, Limits.of(0, 1 << 20))) {
+                assertThat(result.rest().getFirst().memoryBytes()).isGreaterThan(100 * 33 + 160);
+            }
+        });
+    }
+}
