@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class View {
 
+    /** The names of a smaller object probably recur, so that its decoded form shares them. */
+    private static final int SHARED_NAMES_MAX = 64;
+
     private final byte[] bytes;
     private final int start;
     private final int limit;
@@ -225,6 +228,31 @@ public final class View {
             throw BinaryLayout.damaged("invalid entry name", BinaryLayout.start(entry));
         }
         return BinaryLayout.range(from, from + length);
+    }
+
+    /** Estimates the heap size of {@link #toValue}, without decoding. */
+    public long decodedBytes() {
+        return decodedBytes(0);
+    }
+
+    private long decodedBytes(int depth) {
+        if (!isArray() && !isStruct()) {
+            Tag tag = tag();
+            return tag == Tag.TEXT || tag == Tag.BINARY
+                    ? (long) ParseBudget.TEXT_BYTES + sizeBytes()
+                    : ParseBudget.NUMBER_BYTES;
+        }
+        int inner = Nesting.enter(depth);
+        int size = size();
+        boolean isArray = isArray();
+        long total = ParseBudget.STRUCT_BYTES + (isArray ? 4L : 8L) * size;
+        for (int i = 0; i < size; i++) {
+            total += (isArray ? element(i) : child(i)).decodedBytes(inner);
+            if (!isArray && size > SHARED_NAMES_MAX) {
+                total += ParseBudget.NAME_BYTES + nameBytes(i);
+            }
+        }
+        return total;
     }
 
     /** Decodes the whole value. CRDT types become plain values: a counter its number, and a map a struct. */

@@ -5,18 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.Statement;
 import io.ibid.core.query.data.Target;
+import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
-import io.ibid.core.query.Statement;
-import io.ibid.core.query.execution.Result;
 import io.ibid.core.value.Value;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A statement can be stopped within its work on one document. */
+/** A statement keeps its limits on time and memory within its work on one document. */
 class LongWorkTest {
     private final TestStore store = new TestStore(1);
 
@@ -112,6 +112,37 @@ class LongWorkTest {
         IntStream.range(0, 20).forEach(i -> update.append(", f").append(i).append(" = :a"));
         assertThatThrownBy(() -> run(update + " WHERE _id = 1", Value.of("a".repeat(1 << 20)), Long.MAX_VALUE))
                 .hasMessageContaining("its size is at least");
+    }
+
+    private void select(String statement, long memoryBytes) {
+        store.transact(transaction -> {
+            try (Result result = Statement.prepare(statement, StatementOptions.FLEXIBLE)
+                    .execute((Target) transaction, Value.Struct.EMPTY, Limits.of(0, memoryBytes))) {
+                assertThat(result.rest()).isNotEmpty();
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT array_length(a) FROM c",
+                "SELECT object_length(c) FROM c",
+                "SELECT c.*, 1 AS n FROM c",
+                "SELECT _id FROM c WHERE a = 1 OR n IS MISSING",
+                "SELECT siblings(a) IS MISSING FROM c"
+            })
+    void a_large_field_counts_as_memory(String statement) {
+        run("INSERT INTO c DOCUMENTS ({'_id': 1, 'a': :a})", numbers(20_000), Long.MAX_VALUE);
+        assertThatThrownBy(() -> select(statement, 300_000)).hasMessageContaining("a large field needs more memory");
+        select(statement, 1_000_000);
+    }
+
+    @Test
+    void a_large_field_counts_once_and_only_for_the_current_row() {
+        run("INSERT INTO c DOCUMENTS ({'a': :a}), ({'a': :a}), ({'a': :a})", numbers(20_000), Long.MAX_VALUE);
+        select("SELECT array_length(a) + array_length(a) + a[0] FROM c", 700_000);
+        select("SELECT * FROM c WHERE _id IS NOT NULL", 0);
     }
 
     @Test

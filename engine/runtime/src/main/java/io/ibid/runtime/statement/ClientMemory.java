@@ -44,6 +44,24 @@ final class ClientMemory implements MemoryPool {
         take(work, bytes);
     }
 
+    @Override
+    public boolean reserveOrPause(long bytes, long heldBytes) {
+        boolean mayWait = totalBytes <= StatementMemory.GUARANTEED_BYTES
+                && totalBytes + bytes > StatementMemory.GUARANTEED_BYTES
+                && totalBytes + bytes <= share.limitBytes()
+                && bytes <= configuredRoom();
+        if (!mayWait) {
+            reserve(bytes, heldBytes);
+            return true;
+        }
+        if (!share.reserveOrPause(bytes)) {
+            return false;
+        }
+        totalBytes += bytes;
+        work.reserve(bytes);
+        return true;
+    }
+
     private long configuredRoom() {
         return configuredBytes == 0 ? Long.MAX_VALUE : Math.max(0, configuredBytes - work.usedBytes());
     }

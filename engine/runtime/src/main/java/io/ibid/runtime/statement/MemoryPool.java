@@ -9,6 +9,15 @@ interface MemoryPool {
      */
     void reserve(long bytes, long heldBytes);
 
+    /**
+     * Works like {@link #reserve}. But if other statements hold the memory, and this one holds none for which they could
+     * wait, it may pause briefly and return false.
+     */
+    default boolean reserveOrPause(long bytes, long heldBytes) {
+        reserve(bytes, heldBytes);
+        return true;
+    }
+
     void release(long bytes);
 
     long availableBytes();

@@ -72,6 +72,9 @@ public interface ResourceShare {
 
         boolean tryReserve(long bytes);
 
+        /** Works like {@link #tryReserve}, for a caller that will try again. It pauses briefly if it fails. */
+        boolean reserveOrPause(long bytes);
+
         /** Reserves bytes even beyond the share. */
         void reserve(long bytes);
 

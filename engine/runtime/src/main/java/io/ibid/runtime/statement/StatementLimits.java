@@ -19,6 +19,8 @@ public final class StatementLimits implements Limits {
     /** Long work reads the clock once per this many steps, which take about a millisecond. */
     private static final long STEPS_PER_CLOCK = 1 << 16;
 
+    private static final long MEMORY_WAIT_NS = 5_000_000_000L;
+
     private final Clock clock;
     private final long nowMs;
     private final long startedNs;
@@ -115,6 +117,24 @@ public final class StatementLimits implements Limits {
         pool.reserve(bytes, reserved);
         reserved += bytes;
         return true;
+    }
+
+    @Override
+    public boolean countsValues() {
+        return true;
+    }
+
+    @Override
+    public boolean awaitReservation(long bytes) {
+        long sinceNs = clock.nanoTime();
+        while (reserved + bytes <= memoryBytesMax && clock.nanoTime() - sinceNs < MEMORY_WAIT_NS) {
+            if (pool.reserveOrPause(bytes, reserved)) {
+                reserved += bytes;
+                return true;
+            }
+            awaitPermit(); // lets the holder of the memory have the processor
+        }
+        return reserve(bytes);
     }
 
     @Override

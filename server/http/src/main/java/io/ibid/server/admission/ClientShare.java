@@ -18,11 +18,14 @@ import io.ibid.server.http.ParsedBody;
 import io.ibid.server.http.Rejection;
 import io.ibid.server.threshold.ListenerThreshold;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One client's share of the server. A request acquires all its resources through it. Thread-safe. */
 public final class ClientShare implements ResourceShare {
+    private static final long MEMORY_PAUSE_NS = 5_000_000;
+
     private final Admission admission;
     private final Client client;
     private final @Nullable DatabaseAdmission database;
@@ -375,6 +378,15 @@ public final class ClientShare implements ResourceShare {
                 boolean isGranted = claim.tryGrow(bytes);
                 if (!isGranted) {
                     countRejection(Resource.STATEMENT_MEMORY);
+                }
+                return isGranted;
+            }
+
+            @Override
+            public boolean reserveOrPause(long bytes) {
+                boolean isGranted = claim.tryGrow(bytes);
+                if (!isGranted) {
+                    LockSupport.parkNanos(MEMORY_PAUSE_NS);
                 }
                 return isGranted;
             }

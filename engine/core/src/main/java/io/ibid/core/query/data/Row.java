@@ -43,6 +43,15 @@ public interface Row {
         return field(path);
     }
 
+    /**
+     * Estimates the memory that {@link #field} allocates, or {@link #document} for the root path.
+     *
+     * @param smallBytes the result is 0 if the stored value is no larger, so that most reads skip the estimate
+     */
+    default long decodedBytes(Path path, int smallBytes) {
+        return 0;
+    }
+
     /** Reports the values that {@link #document} lacks, because they do not fit their declarations. */
     default void reportMisfits(MisfitListener listener) {}
 

@@ -1,10 +1,10 @@
 package io.ibid.core.query.expression;
 
-import io.ibid.core.query.data.WorkLimits;
 import com.google.re2j.Pattern;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.function.LikePattern;
@@ -130,20 +130,33 @@ final class CallCompiler {
         compiler.markUnknown();
         int term = field.term();
         Path path = field.path();
-        return scope -> {
-            Row row = scope.rows[term];
-            return row == null ? Value.MISSING : row.siblings(path);
-        };
+        return new StoredFormRead(term, row -> row.siblings(path));
     }
 
     /** Compiles a function that reads the stored form of the document that is its argument. */
     private Evaluator ofDocument(Expression.Call call, java.util.function.Function<Row, Value> read) {
         compiler.markUnknown();
-        int term = termOf(call);
-        return scope -> {
+        return new StoredFormRead(termOf(call), read);
+    }
+
+    /** A call that may decode the whole stored form of its document, which counts as memory during the call. */
+    private record StoredFormRead(int term, java.util.function.Function<Row, Value> read) implements Evaluator {
+        @Override
+        public Value evaluate(Scope scope) {
             Row row = scope.rows[term];
-            return row == null ? Value.MISSING : read.apply(row);
-        };
+            if (row == null) {
+                return Value.MISSING;
+            }
+            long bytes = scope.countedBytes(row, Path.ROOT, LargeFields.UNCOUNTED_BYTES);
+            if (bytes == 0) {
+                return read.apply(row);
+            }
+            scope.limits.spend(bytes);
+            scope.memory().growForDecoding(bytes);
+            Value value = read.apply(row);
+            scope.memory().shrink(bytes);
+            return value;
+        }
     }
 
     private Evaluator regexpLike(Expression.Call call) {
@@ -159,8 +172,7 @@ final class CallCompiler {
                 "regexp_like",
                 RegularExpressions::compile,
                 RegularExpressions::fault);
-        return scope -> patterns.match(
-                text.evaluate(scope), scope, RegularExpressions::finds);
+        return scope -> patterns.match(text.evaluate(scope), scope, RegularExpressions::finds);
     }
 
     Evaluator match(Expression.Match match) {
@@ -178,10 +190,7 @@ final class CallCompiler {
                     name,
                     escaped(RegularExpressions::compileSimilar),
                     (p, e) -> escapeOf(e) < 0 ? escapeFault(e) : RegularExpressions.similarFault(p, escapeOf(e)));
-            return scope -> patterns.match(
-                    operand.evaluate(scope),
-                    scope,
-                    RegularExpressions::matches);
+            return scope -> patterns.match(operand.evaluate(scope), scope, RegularExpressions::matches);
         }
         boolean ignoreCase = match.kind() == Expression.MatchKind.ILIKE;
         Patterns<LikePattern> patterns = new Patterns<>(

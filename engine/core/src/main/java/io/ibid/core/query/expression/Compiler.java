@@ -47,6 +47,7 @@ public final class Compiler {
     private boolean isAfterSave;
     private int variables;
     private int caches;
+    private int reads;
 
     /** Returns a compiler for a statement. */
     public Compiler(String text, Warnings warnings) {
@@ -142,6 +143,11 @@ public final class Compiler {
         return caches++;
     }
 
+    /** Declares a read of a document, and returns its {@link LargeFields#uncountedBytes}. */
+    private int newRead() {
+        return LargeFields.uncountedBytes(++reads);
+    }
+
     void needVariables(int count) {
         variables = Math.max(variables, count);
     }
@@ -231,15 +237,13 @@ public final class Compiler {
             case Expression.Field field -> field(field);
             case Expression.Unqualified field -> {
                 unknowns++;
-                yield new UnqualifiedField(field, text);
+                yield new UnqualifiedField(field, text, newRead());
             }
             case Expression.WholeDocument document -> {
                 unknowns++;
                 int term = document.term();
-                yield scope -> {
-                    Row row = scope.wholeRow(term);
-                    return row == null ? Value.MISSING : row.document();
-                };
+                int uncountedBytes = newRead();
+                yield scope -> scope.document(term, uncountedBytes);
             }
             case Expression.Variable variable -> {
                 unknowns++;
@@ -357,10 +361,8 @@ public final class Compiler {
         int term = field.term();
         Path path = field.path();
         if (!path.keys().getFirst().equals("_id")) {
-            return scope -> {
-                Row row = scope.rows[term];
-                return row == null ? Value.MISSING : row.field(path, scope);
-            };
+            int uncountedBytes = newRead();
+            return scope -> scope.field(term, path, uncountedBytes);
         }
         return scope -> {
             Row row = scope.rows[term];
@@ -377,9 +379,11 @@ public final class Compiler {
         private final Path path;
         private final int terms;
         private final int at;
+        private final int uncountedBytes;
         private final String text;
 
-        UnqualifiedField(Expression.Unqualified field, String text) {
+        UnqualifiedField(Expression.Unqualified field, String text, int uncountedBytes) {
+            this.uncountedBytes = uncountedBytes;
             path = field.path();
             head = Path.of(path.key(0));
             terms = field.terms();
@@ -391,8 +395,7 @@ public final class Compiler {
         public Value evaluate(Scope scope) {
             Value found = Value.MISSING;
             for (int i = 0; i < terms; i++) {
-                Row row = scope.rows[i];
-                Value value = row == null ? Value.MISSING : row.field(head, scope);
+                Value value = scope.field(i, head, uncountedBytes);
                 if (value instanceof Value.Missing) {
                     continue;
                 }

@@ -15,6 +15,11 @@ final class FixedLimits implements Limits {
     public void check() {}
 
     @Override
+    public boolean countsValues() {
+        return true;
+    }
+
+    @Override
     public boolean reserve(long bytes) {
         if (memoryBytes + bytes > memoryBytesMax) {
             return false;

@@ -9,6 +9,19 @@ import java.util.function.Supplier;
 public interface Limits extends WorkLimits {
 
     /**
+     * Returns whether the large values that expressions decode or compute count as memory. They must not where a lack
+     * of memory would change which documents a peer selects.
+     */
+    default boolean countsValues() {
+        return false;
+    }
+
+    /** Works like {@link #reserve}, but a statement that holds little memory may wait for that of others. */
+    default boolean awaitReservation(long bytes) {
+        return reserve(bytes);
+    }
+
+    /**
      * Reserves memory for a result that is collected for a caller that wants all rows at once.
      *
      * @throws io.ibid.core.error.IbidException naming the limit, if the result does not fit

@@ -28,10 +28,19 @@ public final class Memory {
 
     /** Accounts for more bytes. The operator and the remedy are for the error message. */
     public void grow(long bytes, String operator, String remedy) {
+        grow(bytes, operator, remedy, /* mayWait= */ false);
+    }
+
+    /** Accounts for a value that is about to be decoded. Other statements soon release theirs, so this may wait. */
+    void growForDecoding(long bytes) {
+        grow(bytes, "reading a large field", "name only the parts that are needed", /* mayWait= */ true);
+    }
+
+    private void grow(long bytes, String operator, String remedy, boolean mayWait) {
         usedBytes += bytes;
         if (usedBytes > reservedBytes) {
             long step = Math.max(STEP_BYTES, usedBytes - reservedBytes);
-            if (!limits.reserve(step)) {
+            if (!(mayWait ? limits.awaitReservation(step) : limits.reserve(step))) {
                 String text = operator + " needs more memory than a statement may use; " + remedy
                         + ", or raise dql_statement_memory_mb";
                 throw QueryException.withoutPosition(

@@ -78,7 +78,7 @@ public final class OperatorCompiler {
                 return false;
             }
             Value bound = right.evaluate(scope);
-            if (DateOrder.mayBeZoned(bound)) {
+            if (DateOrder.mayBeZoned(bound) || scope.countedBytes(row, path, LargeFields.UNCOUNTED_BYTES) > 0) {
                 return value.holds(scope);
             }
             int order = row.compare(path, bound, scope);

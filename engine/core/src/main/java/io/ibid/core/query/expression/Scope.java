@@ -12,6 +12,7 @@ import io.ibid.core.search.SearchMatcher;
 import io.ibid.core.search.SearchQuery;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.ParseBudget;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.time.Instant;
 import java.util.Arrays;
@@ -43,8 +44,13 @@ public final class Scope implements Invocation, MisfitListener {
     final Value[] variables;
     final @Nullable Object[] caches;
     public final Limits limits;
+    final boolean countsValues;
     private @Nullable Memory memory;
     private @Nullable Warnings warnings;
+
+    /** By FROM term; null until a large field is read. */
+    private @Nullable LargeFields @Nullable [] largeFields;
+
     private int buildingDepth;
     private long buildingBytes;
 
@@ -97,6 +103,7 @@ public final class Scope implements Invocation, MisfitListener {
         this.caches = caches;
         this.parameters = parameters;
         this.limits = limits;
+        this.countsValues = limits.countsValues();
     }
 
     /** Returns the scope of a subquery. It has its own rows, variables and memory account, and shares all else. */
@@ -121,6 +128,7 @@ public final class Scope implements Invocation, MisfitListener {
             return expression.evaluate(this);
         } finally {
             warnings = kept;
+            clearLargeFields(); // the next read must report their misfits
         }
     }
 
@@ -169,6 +177,62 @@ public final class Scope implements Invocation, MisfitListener {
         return row;
     }
 
+    /**
+     * Returns a field of a term's current row.
+     *
+     * @param uncountedBytes see {@link LargeFields#uncountedBytes}
+     */
+    Value field(int term, Path path, int uncountedBytes) {
+        Row row = rows[term];
+        if (row == null) {
+            return Value.MISSING;
+        }
+        long bytes = countedBytes(row, path, uncountedBytes);
+        return bytes == 0
+                ? row.field(path, this)
+                : largeFields(term).read(row, path, bytes, () -> row.field(path, this));
+    }
+
+    /** Returns a term's current document, or MISSING, and warns about its misfits. */
+    public Value document(int term) {
+        return document(term, LargeFields.UNCOUNTED_BYTES);
+    }
+
+    Value document(int term, int uncountedBytes) {
+        Row row = wholeRow(term);
+        if (row == null) {
+            return Value.MISSING;
+        }
+        long bytes = countedBytes(row, Path.ROOT, uncountedBytes);
+        return bytes == 0 ? row.document() : largeFields(term).read(row, Path.ROOT, bytes, row::document);
+    }
+
+    /** Returns how much memory a read must reserve, which is 0 for a small field. */
+    long countedBytes(Row row, Path path, int uncountedBytes) {
+        return countsValues ? row.decodedBytes(path, uncountedBytes) : 0;
+    }
+
+    private LargeFields largeFields(int term) {
+        if (largeFields == null) {
+            largeFields = new LargeFields[rows.length];
+        }
+        LargeFields fields = largeFields[term];
+        if (fields == null) {
+            fields = new LargeFields(memory(), limits);
+            largeFields[term] = fields;
+        }
+        return fields;
+    }
+
+    private void clearLargeFields() {
+        for (int i = 0; largeFields != null && i < largeFields.length; i++) {
+            LargeFields fields = largeFields[i];
+            if (fields != null) {
+                fields.clear();
+            }
+        }
+    }
+
     @Override
     public void hidden(Row document, Misfit misfit) {
         warnings().addOnce(Warning.about(document, misfit.warning()));
@@ -188,6 +252,7 @@ public final class Scope implements Invocation, MisfitListener {
             memory.releaseAll();
         }
         parsed = null;
+        largeFields = null;
     }
 
     /**

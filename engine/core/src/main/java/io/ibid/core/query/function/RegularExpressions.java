@@ -1,9 +1,9 @@
 package io.ibid.core.query.function;
 
-import io.ibid.core.query.data.WorkLimits;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.threshold.QueryThreshold;
 import org.jspecify.annotations.Nullable;
 
@@ -57,12 +57,14 @@ public final class RegularExpressions {
 
     /** Returns whether an expression matches anywhere in a string. */
     public static boolean finds(Pattern pattern, String text, WorkLimits limits) {
-        return pattern.matcher(MeteredText.of(text, pattern.programSize(), limits)).find();
+        return pattern.matcher(MeteredText.of(text, pattern.programSize(), limits))
+                .find();
     }
 
     /** Returns whether an expression matches a whole string. */
     public static boolean matches(Pattern pattern, String text, WorkLimits limits) {
-        return pattern.matcher(MeteredText.of(text, pattern.programSize(), limits)).matches();
+        return pattern.matcher(MeteredText.of(text, pattern.programSize(), limits))
+                .matches();
     }
 
     private static String ofSimilar(String pattern, int escape) {
@@ -85,7 +87,8 @@ public final class RegularExpressions {
                     case '(' -> expression.append("(?:");
                     case '|', ')', '*', '+', '?' -> expression.appendCodePoint(c);
                     case '{' -> {
-                        Matcher times = TIMES.matcher(pattern.substring(i, Math.min(pattern.length(), i + TIMES_CHARS_MAX)));
+                        Matcher times =
+                                TIMES.matcher(pattern.substring(i, Math.min(pattern.length(), i + TIMES_CHARS_MAX)));
                         if (times.lookingAt()) {
                             expression.append('{').append(times.group());
                             i += times.end();

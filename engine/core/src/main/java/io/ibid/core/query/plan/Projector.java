@@ -142,9 +142,8 @@ public sealed interface Projector {
     record Wildcard(int term, Exclusions excluded) implements Column {
         @Override
         public void put(Value.Struct.Builder target, Scope scope) {
-            Row row = scope.wholeRow(term);
-            if (row != null) {
-                excluded.putOthers(row.document(), target);
+            if (scope.document(term) instanceof Value.Struct document) {
+                excluded.putOthers(document, target);
             }
         }
     }

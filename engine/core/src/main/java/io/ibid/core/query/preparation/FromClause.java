@@ -1,6 +1,5 @@
 package io.ibid.core.query.preparation;
 
-import io.ibid.core.threshold.QueryThreshold;
 import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 import static io.ibid.core.error.ErrorCode.QUERY_UNSUPPORTED;
 
@@ -15,6 +14,7 @@ import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Trees;
+import io.ibid.core.threshold.QueryThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;

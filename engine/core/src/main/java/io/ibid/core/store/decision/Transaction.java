@@ -1,6 +1,5 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
@@ -27,6 +26,7 @@ import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.data.Warning;
+import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Edited;
 import io.ibid.core.store.image.Image;

@@ -1,17 +1,17 @@
 package io.ibid.core.store.decision;
 
-import org.jspecify.annotations.Nullable;
-import io.ibid.core.query.schema.ShapeKind;
-import io.ibid.core.query.schema.FieldShape;
-import io.ibid.core.query.data.Modification;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.schema.FieldShape;
+import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Nesting;
 import io.ibid.core.value.Value;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rejects a write that is far too large before it is built. Each field and each element of a LIST becomes cells with

@@ -81,6 +81,17 @@ public class DocumentRow implements Row {
     }
 
     @Override
+    public long decodedBytes(Path path, int smallBytes) {
+        if (view.sizeBytes() <= smallBytes) {
+            return 0;
+        }
+        return record.guarded(() -> {
+            View at = view.at(path);
+            return at == null || at.sizeBytes() <= smallBytes ? 0L : at.decodedBytes();
+        });
+    }
+
+    @Override
     public int compare(Path path, Value value) {
         return filters()
                 ? Row.super.compare(path, value)

@@ -1,8 +1,8 @@
 package io.ibid.core.query.function;
 
-import io.ibid.core.query.expression.Limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.query.expression.Limits;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.testkit.ProcessorTime;
 import java.time.Duration;
