@@ -139,6 +139,13 @@ class LongWorkTest {
     }
 
     @Test
+    void the_strings_of_many_calls_count_as_memory() {
+        run("INSERT INTO c DOCUMENTS ({'s': 'a'})", Value.NULL, Long.MAX_VALUE);
+        String calls = "SELECT coalesce(" + "repeat(s, 100000), ".repeat(100) + "0) IS NULL FROM c";
+        assertThatThrownBy(() -> select(calls, 1_000_000)).hasMessageContaining("needs more memory");
+    }
+
+    @Test
     void a_large_field_counts_once_and_only_for_the_current_row() {
         run("INSERT INTO c DOCUMENTS ({'a': :a}), ({'a': :a}), ({'a': :a})", numbers(20_000), Long.MAX_VALUE);
         select("SELECT array_length(a) + array_length(a) + a[0] FROM c", 700_000);

@@ -56,31 +56,17 @@ final class CallCompiler {
         if (!function.isFoldable()) {
             compiler.markUnknown();
         }
-        return new FunctionCall(function, arguments, compiler, call.at());
+        return new FunctionCall(function, arguments, call.arguments(), compiler, call.at());
     }
 
     /** Compiles {@code a || b}, which is {@code concat} under another name. */
     Evaluator concatenation(Expression.Operation operation, Evaluator a, Evaluator b) {
-        return new FunctionCall(Functions.CONCATENATION, new Evaluator[] {a, b}, compiler, operation.at());
-    }
-
-    private record FunctionCall(Function function, Evaluator[] arguments, Compiler compiler, int at)
-            implements Evaluator {
-        @Override
-        public Value evaluate(Scope scope) {
-            Value[] values = new Value[arguments.length];
-            for (int i = 0; i < values.length; i++) {
-                values[i] = arguments[i].evaluate(scope);
-            }
-            scope.callAt = at;
-            Value result;
-            try {
-                result = function.apply(values, scope);
-            } catch (IbidException failure) {
-                throw compiler.placed(failure, at);
-            }
-            return scope.visit(result);
-        }
+        return new FunctionCall(
+                Functions.CONCATENATION,
+                new Evaluator[] {a, b},
+                List.of(operation.left(), operation.right()),
+                compiler,
+                operation.at());
     }
 
     private Evaluator mayWrite(Expression.Call call) {

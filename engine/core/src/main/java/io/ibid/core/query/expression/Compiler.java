@@ -29,6 +29,7 @@ import java.util.Map;
 public final class Compiler {
     private final String text;
     private final Warnings warnings;
+    private final boolean isForFilter;
     private final LinkedHashMap<String, Integer> parameterPlaces = new LinkedHashMap<>();
     private final Map<String, Integer> parameterSlots = new LinkedHashMap<>();
     private final List<Expression.Parameter> keys = new ArrayList<>(0);
@@ -48,6 +49,7 @@ public final class Compiler {
     private int variables;
     private int caches;
     private int reads;
+    private int functionCalls;
 
     /** Returns a compiler for a statement. */
     public Compiler(String text, Warnings warnings) {
@@ -62,6 +64,7 @@ public final class Compiler {
     private Compiler(String text, Warnings warnings, ClockTimes times, Comparisons comparisons) {
         this.text = text;
         this.warnings = warnings;
+        this.isForFilter = comparisons == Comparisons.OF_FILTERS;
         constants = newConstants();
         calls = new CallCompiler(this);
         operators = new OperatorCompiler(this, calls, times, comparisons);
@@ -146,6 +149,15 @@ public final class Compiler {
     /** Declares a read of a document, and returns its {@link LargeFields#uncountedBytes}. */
     private int newRead() {
         return LargeFields.uncountedBytes(++reads);
+    }
+
+    /** Declares a function call, and returns its number, from 1. */
+    int newCall() {
+        return ++functionCalls;
+    }
+
+    boolean isForFilter() {
+        return isForFilter;
     }
 
     void needVariables(int count) {

@@ -5,6 +5,7 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.data.Warning;
+import io.ibid.core.query.function.ElementIndex;
 import io.ibid.core.query.function.ElementNotes;
 import io.ibid.core.query.function.Invocation;
 import io.ibid.core.query.schema.Misfit;
@@ -56,6 +57,10 @@ public final class Scope implements Invocation, MisfitListener {
 
     /** The offset in the statement of the function call that is running. */
     int callAt;
+
+    /** The function call that is running. */
+    @Nullable
+    FunctionCall call;
 
     /**
      * The parse budgets, by {@link #callAt}. One expression can hold the results of thousands of calls, so each call
@@ -322,6 +327,11 @@ public final class Scope implements Invocation, MisfitListener {
         ParseBudget budget = parsed.computeIfAbsent(callAt, at -> memory().newParseBudget());
         budget.close();
         return budget;
+    }
+
+    @Override
+    public @Nullable ElementIndex constantIndex(int argument, Value.Array array) {
+        return call == null ? null : call.constantIndex(argument, array, this);
     }
 
     @Override

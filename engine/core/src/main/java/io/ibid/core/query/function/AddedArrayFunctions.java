@@ -39,7 +39,6 @@ final class AddedArrayFunctions {
                         (notes, a) -> from(a, 1).forEach(notes::notePut)),
                 withValues("array_remove", 2, AddedArrayFunctions::remove),
                 ofArray("array_replace", 3, 4, false, AddedArrayFunctions::replace),
-                ofArray("array_position", 2, 2, true, AddedArrayFunctions::position),
                 ofArray("array_flatten", 2, 2, true, AddedArrayFunctions::flatten),
                 ofOne("array_distinct", (list, a, budget) -> distinct(list)),
                 ofOne("array_reverse", (list, a, budget) -> {
@@ -57,16 +56,8 @@ final class AddedArrayFunctions {
                 }),
                 ofOne("array_min", (list, a, budget) -> extreme(list, -1)),
                 ofOne("array_max", (list, a, budget) -> extreme(list, 1)),
-                ofArrays("array_concat", ANY_NUMBER, (list, a, budget) -> new Value.Array(concat(list, a))),
-                ofArrays("array_union", ANY_NUMBER, (list, a, budget) -> distinct(concat(list, a))),
-                ofArrays("array_intersect", ANY_NUMBER, (list, a, budget) -> distinct(intersect(list, a))),
-                ofArrays("array_except", 2, (list, a, budget) -> new Value.Array(filter(list, elements(a[1]), false))),
-                ofArrays("array_contains_any", 2, (list, a, budget) -> {
-                    return Value.of(!intersect(list, a).isEmpty());
-                }),
-                ofArrays("array_contains_all", 2, (list, a, budget) -> {
-                    return Value.of(filter(elements(a[1]), list, false).isEmpty());
-                }),
+                ofArrays("array_concat", (list, a, budget) -> new Value.Array(concat(list, a))),
+                ofArrays("array_union", (list, a, budget) -> distinct(concat(list, a))),
                 Function.strict("array_range", 2, 3, AddedArrayFunctions::range),
                 Function.lenient("greatest", 2, ANY_NUMBER, (a, in) -> extreme(Arrays.asList(a), 1)),
                 Function.lenient("least", 2, ANY_NUMBER, (a, in) -> extreme(Arrays.asList(a), -1)));
@@ -92,8 +83,8 @@ final class AddedArrayFunctions {
     }
 
     /** Defines a function whose arguments are all arrays. */
-    private static Function ofArrays(String name, int max, OfArray body) {
-        return ofArray(name, 2, max, true, (list, arguments, budget) -> {
+    private static Function ofArrays(String name, OfArray body) {
+        return ofArray(name, 2, ANY_NUMBER, true, (list, arguments, budget) -> {
             for (Value argument : from(arguments, 1)) {
                 if (!(argument instanceof Value.Array array)) {
                     return null;
@@ -136,16 +127,10 @@ final class AddedArrayFunctions {
         return set;
     }
 
-    /** Returns the elements that are among the others, or those that are not. */
-    private static List<Value> filter(List<Value> list, List<Value> others, boolean among) {
+    /** Returns the elements that are not among the others. */
+    private static List<Value> without(List<Value> list, List<Value> others) {
         Set<Value> set = setOf(others);
-        List<Value> kept = new ArrayList<>();
-        for (Value element : list) {
-            if (set.contains(element) == among) {
-                kept.add(element);
-            }
-        }
-        return kept;
+        return list.stream().filter(element -> !set.contains(element)).toList();
     }
 
     /** Appends each value that the list does not have yet. */
@@ -183,7 +168,7 @@ final class AddedArrayFunctions {
 
     /** Removes the elements that equal one of the values. NULL equals nothing, and so stays. */
     private static Value remove(List<Value> list, Value[] arguments, ParseBudget budget) {
-        return new Value.Array(filter(list, filter(from(arguments, 1), List.of(Value.NULL), false), false));
+        return new Value.Array(without(list, without(from(arguments, 1), List.of(Value.NULL))));
     }
 
     private static @Nullable Value replace(List<Value> list, Value[] arguments, ParseBudget budget) {
@@ -204,15 +189,6 @@ final class AddedArrayFunctions {
             }
         }
         return new Value.Array(list);
-    }
-
-    private static Value position(List<Value> list, Value[] arguments, ParseBudget budget) {
-        for (int i = 0; i < list.size(); i++) {
-            if (Comparison.same(list.get(i), arguments[1])) {
-                return Value.of(i);
-            }
-        }
-        return Value.of(-1);
     }
 
     private static @Nullable Value flatten(List<Value> list, Value[] arguments, ParseBudget budget) {
@@ -241,15 +217,6 @@ final class AddedArrayFunctions {
             list.addAll(elements(array));
         }
         return list;
-    }
-
-    private static List<Value> intersect(List<Value> list, Value[] arguments) {
-        // Without repetitions, the common elements are never more than those of the previous array.
-        List<Value> common = elements(distinct(list));
-        for (Value array : from(arguments, 1)) {
-            common = filter(common, elements(array), true);
-        }
-        return common;
     }
 
     /** Counts the NULL elements, or else the numbers. */

@@ -23,6 +23,14 @@ public record Function(
     /** A body that uses the {@link ElementNotes} of an assignment, which exist only during an execution. */
     interface NotingBody extends Body {}
 
+    /** A body that asks for {@link Invocation#constantIndex}. */
+    interface LookupBody extends Body {}
+
+    /** Returns whether the function can use an index of an argument that is the same for all rows. */
+    public boolean looksUp() {
+        return body instanceof LookupBody;
+    }
+
     static Function strict(String name, int argumentsMin, int argumentsMax, Body body) {
         return new Function(name, argumentsMin, argumentsMax, true, true, body);
     }

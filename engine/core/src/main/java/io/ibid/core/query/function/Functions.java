@@ -59,6 +59,7 @@ public final class Functions {
         functions.addAll(TextFunctions.additions());
         functions.addAll(ObjectFunctions.additions());
         functions.addAll(AddedArrayFunctions.all());
+        functions.addAll(LookupFunctions.additions());
         functions.addAll(ElementFunctions.all());
         functions.addAll(SearchFunctions.all());
         return functions;

@@ -24,6 +24,10 @@ public interface Invocation {
      */
     ParseBudget parseBudget();
 
+    /** Returns the index of an argument that is the same for all rows, which is built once. Null for any other. */
+    @Nullable
+    ElementIndex constantIndex(int argument, Value.Array array);
+
     /** Returns the matcher for a search query. An execution parses each query once, and warns if it is too long. */
     SearchMatcher searchMatcher(String query);
 

@@ -24,10 +24,7 @@ final class TextFunctions {
         return List.of(
                 Function.strict("concat", 1, Function.ANY_NUMBER, (a, in) -> concat("concat", a, in)),
                 Function.strict(
-                        "contains",
-                        2,
-                        2,
-                        (a, in) -> pair("contains", a, in, (s, t) -> Value.of(new TextSearch(t).in(s, 0) >= 0))),
+                        "contains", 2, 2, (a, in) -> pair("contains", a, in, (s, t) -> Value.of(indexOf(s, t) >= 0))),
                 Function.strict(
                         "starts_with",
                         2,
@@ -85,8 +82,13 @@ final class TextFunctions {
         return single(name, arguments, in, text -> Value.of(text.codePointCount(0, text.length())));
     }
 
+    /** A part that is longer than the text is not prepared, since it may be a long constant. */
+    private static int indexOf(String text, String part) {
+        return part.length() > text.length() ? -1 : new TextSearch(part).in(text, 0);
+    }
+
     private static Value position(String text, String part) {
-        int found = new TextSearch(part).in(text, 0);
+        int found = indexOf(text, part);
         return Value.of(found < 0 ? -1 : text.codePointCount(0, found));
     }
 
