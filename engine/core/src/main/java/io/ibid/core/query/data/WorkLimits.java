@@ -1,10 +1,12 @@
 package io.ibid.core.query.data;
 
+import io.ibid.core.query.function.WorkMeter;
+
 /**
  * The limits on time and working memory of one execution, which also bound the work that a {@link Source} does for it.
  * Confined to that execution.
  */
-public interface WorkLimits {
+public interface WorkLimits extends WorkMeter {
 
     /**
      * Checks for cancellation. It is called for every row and in every long loop, so it must cost only a few
@@ -14,12 +16,8 @@ public interface WorkLimits {
      */
     void check();
 
-    /**
-     * Reports work whose size a value decides, such as matching a string. Limits with a deadline check it after enough
-     * work, and throw as {@link #check} does.
-     *
-     * @param steps about one for each character or element that is visited
-     */
+    /** Limits without a deadline ignore the work. */
+    @Override
     default void spend(long steps) {}
 
     /**

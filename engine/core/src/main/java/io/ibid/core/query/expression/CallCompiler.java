@@ -4,13 +4,13 @@ import com.google.re2j.Pattern;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Row;
-import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.function.LikePattern;
 import io.ibid.core.query.function.PeerFunction;
 import io.ibid.core.query.function.RegularExpressions;
 import io.ibid.core.query.function.Truth;
+import io.ibid.core.query.function.WorkMeter;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.query.syntax.Trees;
@@ -215,7 +215,7 @@ final class CallCompiler {
     }
 
     private interface Matcher<P> {
-        boolean matches(P pattern, String text, WorkLimits limits);
+        boolean matches(P pattern, String text, WorkMeter limits);
     }
 
     /**

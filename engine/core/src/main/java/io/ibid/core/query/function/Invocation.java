@@ -1,6 +1,5 @@
 package io.ibid.core.query.function;
 
-import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.search.SearchMatcher;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
@@ -13,7 +12,7 @@ public interface Invocation {
     long nowMs();
 
     /** Returns the limits to which a function reports work that is more than linear in its arguments. */
-    WorkLimits limits();
+    WorkMeter limits();
 
     /** Returns the value of {@code request_info()}, constant during one execution. */
     Value request();

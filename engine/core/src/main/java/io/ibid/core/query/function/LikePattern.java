@@ -1,6 +1,5 @@
 package io.ibid.core.query.function;
 
-import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.threshold.QueryThreshold;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -86,7 +85,7 @@ public final class LikePattern {
     }
 
     /** Returns whether the pattern matches the whole string. */
-    public boolean matches(String text, WorkLimits limits) {
+    public boolean matches(String text, WorkMeter limits) {
         return plain != null ? matchesPlain(text, plain) : matchesFolded(text, limits);
     }
 
@@ -109,7 +108,7 @@ public final class LikePattern {
         return text.length() - last.length() >= at && text.endsWith(last);
     }
 
-    private boolean matchesFolded(String text, WorkLimits limits) {
+    private boolean matchesFolded(String text, WorkMeter limits) {
         int[] points = text.codePoints().toArray();
         if (ignoreCase) {
             for (int i = 0; i < points.length; i++) {

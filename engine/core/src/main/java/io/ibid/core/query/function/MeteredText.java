@@ -1,24 +1,22 @@
 package io.ibid.core.query.function;
 
-import io.ibid.core.query.data.WorkLimits;
-
 /** A string that reports each read to the limits, so that a matcher from a library can be stopped. One thread. */
 final class MeteredText implements CharSequence {
     private static final int STEPS_PER_REPORT = 1 << 14;
 
     private final String text;
     private final int stepsPerChar;
-    private final WorkLimits limits;
+    private final WorkMeter limits;
     private int steps;
 
-    private MeteredText(String text, int stepsPerChar, WorkLimits limits) {
+    private MeteredText(String text, int stepsPerChar, WorkMeter limits) {
         this.text = text;
         this.stepsPerChar = stepsPerChar;
         this.limits = limits;
     }
 
     /** Returns the string itself if its work is so small that it can be reported beforehand. */
-    static CharSequence of(String text, int stepsPerChar, WorkLimits limits) {
+    static CharSequence of(String text, int stepsPerChar, WorkMeter limits) {
         long steps = (long) text.length() * stepsPerChar;
         if (steps > 16 * STEPS_PER_REPORT) {
             return new MeteredText(text, stepsPerChar, limits);

@@ -3,7 +3,6 @@ package io.ibid.core.query.function;
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
-import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.threshold.QueryThreshold;
 import org.jspecify.annotations.Nullable;
 
@@ -56,13 +55,13 @@ public final class RegularExpressions {
     }
 
     /** Returns whether an expression matches anywhere in a string. */
-    public static boolean finds(Pattern pattern, String text, WorkLimits limits) {
+    public static boolean finds(Pattern pattern, String text, WorkMeter limits) {
         return pattern.matcher(MeteredText.of(text, pattern.programSize(), limits))
                 .find();
     }
 
     /** Returns whether an expression matches a whole string. */
-    public static boolean matches(Pattern pattern, String text, WorkLimits limits) {
+    public static boolean matches(Pattern pattern, String text, WorkMeter limits) {
         return pattern.matcher(MeteredText.of(text, pattern.programSize(), limits))
                 .matches();
     }

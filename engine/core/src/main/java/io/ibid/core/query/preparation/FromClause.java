@@ -43,7 +43,7 @@ final class FromClause {
             throw preparation.error(
                     QUERY_EVALUATION,
                     "Too many joins: a SELECT may have at most " + QueryThreshold.JOINS.value()
-                            + ", and #max_joins cannot raise that",
+                            + " of them, whatever #max_joins says",
                     select.joins().get(QueryThreshold.JOINS.intValue()).at());
         }
         terms.add(preparation.firstTerm(select));
