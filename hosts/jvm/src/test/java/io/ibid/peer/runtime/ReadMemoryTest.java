@@ -72,8 +72,8 @@ class ReadMemoryTest {
         Tuning tuning = Tuning.production().with(QueryThreshold.OBSERVER_MEMORY_WAIT_MS, Wait.LIMIT_MS);
         try (Tuning.Scope scope = tuning.install();
                 LogLines log = new LogLines(Observer.class.getName())) {
-            try (Execution holder = database.execute(
-                    "SELECT DISTINCT s, s AS t, s AS u FROM c", Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
+            try (Execution holder =
+                    database.execute("SELECT DISTINCT s, s AS t FROM c", Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
                 assertThat(holder.next()).isNotNull();
                 database.observe(
                         distinct,
