@@ -16,24 +16,28 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs the oracle of intent with a device that imitates 0.5.0. {@code ReleasedIntentTest} has the real release. */
 @Tag("slow")
 class IntentRunTest {
+    /** The races play a seed twice. These few seeds have each optional feature both on and off. */
+    private static final Set<Long> REPLAYED_BY_DEFAULT = Set.of(0L, 7L, 10L, 11L, 13L, 14L);
+
     @BeforeAll
     static void be_quiet() {
         SessionFixture.be_quiet();
     }
 
-    /** Each seed is played twice. The few default ones have each optional feature both on and off. */
     static LongStream seeds() {
         Long seed = Long.getLong("ibid.seed");
-        if (seed != null) {
-            return LongStream.of(seed);
-        }
-        return Boolean.getBoolean("ibid.long") ? LongStream.range(0, 400) : LongStream.of(0, 7, 10, 11, 13, 14);
+        return seed != null ? LongStream.of(seed) : LongStream.range(0, Boolean.getBoolean("ibid.long") ? 800 : 16);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
     void no_statement_loses_the_work_of_a_user(long seed) {
-        IntentRun.verify(seed, IntentFeature.of(seed), null);
+        Set<IntentFeature> features = IntentFeature.of(seed);
+        boolean isDefaultRun = !Boolean.getBoolean("ibid.long") && Long.getLong("ibid.seed") == null;
+        if (isDefaultRun && !REPLAYED_BY_DEFAULT.contains(seed)) {
+            features.remove(IntentFeature.RACES);
+        }
+        IntentRun.verify(seed, features, null);
     }
 
     @Test

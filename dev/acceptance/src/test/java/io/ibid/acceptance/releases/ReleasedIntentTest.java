@@ -50,7 +50,7 @@ class ReleasedIntentTest {
 
     static LongStream seeds() {
         Long seed = Long.getLong("ibid.seed");
-        return seed != null ? LongStream.of(seed) : LongStream.range(800, 1_000);
+        return seed != null ? LongStream.of(seed) : LongStream.range(800, 1_200);
     }
 
     @ParameterizedTest
