@@ -43,9 +43,6 @@ final class Intent {
     /** Whether the statement makes the order exist. */
     boolean isCreation;
 
-    /** Whether the statement inserts its counters as plain numbers. */
-    boolean insertsPlainNumbers;
-
     /** When the statement ran, by the clock of its peer. It is 0 until then. */
     long time;
 

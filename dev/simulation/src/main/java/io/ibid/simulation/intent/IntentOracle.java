@@ -95,9 +95,6 @@ final class IntentOracle {
             }
             return;
         }
-        if (!isFinal && reinsertsPlainNumber(intents) && hasBothKindsOfStart(path, history)) {
-            return; // a device shows the counts on the plain number once a server has merged both inserts
-        }
         List<Value> allowed = new ArrayList<>();
         for (Intent last : latest(history, intent -> intent.set.containsKey(path))) {
             allowed.add(Value.of(last.set.getOrDefault(path, 0L) + sum(path, history, count -> count.follows(last))));
@@ -111,22 +108,6 @@ final class IntentOracle {
             }
         }
         require("counter", path, allowed);
-    }
-
-    /** Returns whether an app without declarations has created the order after a deletion. */
-    static boolean reinsertsPlainNumber(List<Intent> intents) {
-        return intents.stream()
-                .filter(intent -> intent.insertsPlainNumbers)
-                .anyMatch(intent -> intent.seen.stream().anyMatch(earlier -> earlier.removed.contains(Intent.ORDER)));
-    }
-
-    private static boolean hasBothKindsOfStart(String path, List<Intent> history) {
-        return history.stream()
-                        .filter(intent -> intent.started.containsKey(path))
-                        .map(intent -> intent.insertsPlainNumbers)
-                        .distinct()
-                        .count()
-                > 1;
     }
 
     /** Returns the intents about a counter, after the last deletion with which none of them was concurrent. */

@@ -115,7 +115,7 @@ final class OrderScreen {
     Value.Struct read() {
         StatementReply reply = select(app);
         Value.Struct order = row(reply);
-        if (app == OrderApp.INLINE && isSplit("guests") && !IntentOracle.reinsertsPlainNumber(received)) {
+        if (app == OrderApp.INLINE && isSplit("guests")) {
             throw new Violation(
                     "counter",
                     "guests is " + print(stored.get("guests")) + ", but without a declaration "
@@ -196,8 +196,7 @@ final class OrderScreen {
         for (String field : SPLITTABLE) {
             boolean isSplitAfter = !after.get(field).equals(undeclaredAfter.get(field));
             hasSplit |= isSplitAfter || isSplit(field);
-            boolean isExempt = field.equals("guests") && IntentOracle.reinsertsPlainNumber(received);
-            if (!isExempt && (isSplitAfter ? isUndivided(field) : isSplit(field))) {
+            if (isSplitAfter ? isUndivided(field) : isSplit(field)) {
                 requireWarning("split write", reply, field, SPLIT_REMEDY);
             }
         }

@@ -169,7 +169,6 @@ final class OrderUser {
             boolean isNew = screen.stored.isEmpty();
             String policy = isNew && random.nextBoolean() ? "" : " ON ID CONFLICT DO NOTHING";
             intent.isCreation = isNew;
-            intent.insertsPlainNumbers = app == OrderApp.UNDECLARED;
             screen.write(
                     intent.isCreation ? intent : screen.newIntent(),
                     app.insertDirective() + "INSERT INTO " + app.collection() + " DOCUMENTS (:order)" + policy,

@@ -111,6 +111,23 @@ public final class CounterStarts {
                 && DocumentBounds.hasCapacity(document.vv.size() + 1, document.arrivals.size() + 1);
     }
 
+    /**
+     * Removes one cell of a counter by a shared event, which is a function of the cell's dot. So all peers remove it alike.
+     * Returns false if the document cannot take that event.
+     */
+    static boolean discard(Document document, SlotKey key, Dot cell) {
+        ByteWriter identity =
+                new ByteWriter().bytes(actor(key, Dot.ZERO).bytes()).bytes(cell.actor().bytes());
+        Dot removal = new Dot(HybridClock.max(cell.hlc(), Edit.INITIAL_HLC + 1), Actor.shared(identity.toByteArray()));
+        if (!hasCapacity(document) || !add(document, key, removal, Cell.TOMB)) {
+            return false;
+        }
+        SortedMap<Dot, Cell> cells = Amendment.cellsOf(document.slots.get(key));
+        cells.remove(cell);
+        document.slots.put(key, Slot.of(cells));
+        return true;
+    }
+
     /** Adds the cell of a shared event in place of its actor's earlier one. Returns false if the event is covered. */
     static boolean add(Document document, SlotKey key, Dot event, Cell cell) {
         if (document.vv.covers(event)) {

@@ -44,6 +44,9 @@ public final class Edit implements FieldWriter {
     /** Null unless the statement has begun with {@link #create}. */
     private @Nullable Creation creation;
 
+    /** Selects the PN counters whose totals are start values. Null unless the statement has begun with {@link #insertTotals}. */
+    private @Nullable Predicate<Path> sharedTotals;
+
     private Set<Path> keptFields = Collections.emptySet();
 
     /** Null while the writes replace all cells. */
@@ -103,6 +106,17 @@ public final class Edit implements FieldWriter {
             removeAll();
         }
         exist();
+    }
+
+    /**
+     * As {@link #insert}, for numbers that may be copied totals. They restart a COUNTER. A new PN counter has no restart, so
+     * it takes the number as its start value, and two such inserts do not add up.
+     *
+     * @param isDeclaredName as for {@link #create}
+     */
+    public void insertTotals(boolean hideHusks, Predicate<Path> isDeclaredName) {
+        sharedTotals = isDeclaredName;
+        insert(hideHusks);
     }
 
     /**
@@ -260,7 +274,7 @@ public final class Edit implements FieldWriter {
             return; // the copy in a stub has brought back a RESTART, which beats a start
         }
         boolean wouldAddToHusk = isShown && !insert.existed() && current.equals(epoch);
-        if (isSuperseded || wouldAddToHusk || epoch.equals(dot) || !shareStart(key, epoch, Value.of(value), insert)) {
+        if (isSuperseded || wouldAddToHusk || epoch.equals(dot) || !shareStart(key, epoch, Value.of(value), insert.isDeclaredName())) {
             restart(path, value);
         } else {
             addToShare(key, epoch, 0);
@@ -268,11 +282,10 @@ public final class Edit implements FieldWriter {
     }
 
     /** Writes a start in the millisecond before this insert, unless it is 0. Returns false if the counter gets none. */
-    private boolean shareStart(SlotKey key, Dot epoch, Value value, Creation insert) {
+    private boolean shareStart(SlotKey key, Dot epoch, Value value, @Nullable Predicate<Path> isDeclaredName) {
         if (ValueOrder.compare(value, Value.of(0)) == 0) {
             return true;
         }
-        Predicate<Path> isDeclaredName = insert.isDeclaredName();
         if (isDeclaredName != null && (!isDeclaredName.test(key.path()) || CounterStarts.isCrowded(before))) {
             return false;
         }
@@ -384,8 +397,9 @@ public final class Edit implements FieldWriter {
     @Override
     public void pnSet(Path path, Value number) {
         SlotKey key = slotKey(path, FieldType.PN_COUNTER);
-        if (creation != null && document.variant(key) == null) {
-            shareStart(key, Dot.ZERO, number, creation); // without a start, this actor's share takes the number
+        if ((creation != null || sharedTotals != null) && document.variant(key) == null) {
+            // Without a start, this actor's share takes the number.
+            shareStart(key, Dot.ZERO, number, creation == null ? sharedTotals : creation.isDeclaredName());
         }
         Slot slot = document.slots.get(key);
         pnIncrement(path, slot == null ? number : PnSum.subtract(number, PnSum.of(slot)));

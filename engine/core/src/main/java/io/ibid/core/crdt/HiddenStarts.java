@@ -158,7 +158,8 @@ public final class HiddenStarts {
                 || ((isAbsent || isEpochOfDeletion()) && (conversion != null || areOfLaterInsert(hidden)))
                 || (isAbsent && sides.stream().anyMatch(side -> areOfInsertUnknownTo(side, hidden)));
         return mustCount
-                && Amendment.cellsOf(slot).keySet().stream().map(Dot::actor).anyMatch(mayAmend)
+                && (conversion != null
+                        || Amendment.cellsOf(slot).keySet().stream().map(Dot::actor).anyMatch(mayAmend))
                 && copy(hidden, isAbsent ? Dot.max(epoch, CounterStarts.latestDeletion(document)) : epoch);
     }
 

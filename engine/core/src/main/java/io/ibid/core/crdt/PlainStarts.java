@@ -4,6 +4,7 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,11 +60,47 @@ public final class PlainStarts {
 
     /** @param writer the events of the version that has brought the number */
     private boolean settle(VersionVector writer) {
-        Node counter = document.variant(key);
-        if (counter == null
-                || writtenAt.hlc() == Edit.INITIAL_HLC
+        if (writtenAt.hlc() == Edit.INITIAL_HLC
                 || writtenAt.compareTo(epoch) < 0
-                || !isCounterUnknownTo(writer)) {
+                || countedCells().keySet().stream().anyMatch(writer::covers)) {
+            return false;
+        }
+        if (hasBeginningUnknownTo(writer)) {
+            return startCounter();
+        }
+        if (!followsRemoval(writer)) {
+            return false;
+        }
+        boolean hasChanged = !hasInsertUnknownTo(writer) && discardRemovedShares(writer);
+        return startCounter() || hasChanged;
+    }
+
+    /** Whether the number's writer had deleted the document or removed the counter, or had seen another peer do so. */
+    private boolean followsRemoval(VersionVector writer) {
+        Predicate<Dot> precedes = removal -> writer.covers(removal) && removal.compareTo(writtenAt) <= 0;
+        return !document.reap.filter(precedes::test).isEmpty()
+                || Amendment.cellsOf(document.slots.get(key)).entrySet().stream()
+                        .anyMatch(cell -> cell.getValue() instanceof Cell.Tomb && precedes.test(cell.getKey()));
+    }
+
+    /** The shares may then be those of a concurrent insert, which count. */
+    private boolean hasInsertUnknownTo(VersionVector writer) {
+        return !Amendment.cellsOf(document.slots.get(SlotKey.EXIST)).keySet().stream()
+                .allMatch(writer::covers);
+    }
+
+    /** Discards the late shares of the removed counter, as a declared INSERT does. They include what was removed. */
+    private boolean discardRemovedShares(VersionVector writer) {
+        boolean hasChanged = false;
+        for (Dot share : countedCells().keySet()) {
+            hasChanged |= writer.get(share.actor()) != 0 && CounterStarts.discard(document, key, share);
+        }
+        return hasChanged;
+    }
+
+    private boolean startCounter() {
+        Node counter = document.variant(key);
+        if (counter == null) {
             return false;
         }
         // An insert of the counter's own total is most likely a copy, to which the increments must not be added again.
@@ -81,9 +118,9 @@ public final class PlainStarts {
     }
 
     /** A vector does not show a share that its actor has replaced since, so an uncovered share proves nothing. */
-    private boolean isCounterUnknownTo(VersionVector side) {
+    private boolean hasBeginningUnknownTo(VersionVector side) {
         SortedMap<Dot, Cell> cells = countedCells();
-        boolean hasUnknownBeginning = cells.keySet().stream().anyMatch(CounterStarts::isShared)
+        return cells.keySet().stream().anyMatch(CounterStarts::isShared)
                 || ((isRestarted() || isInsert(epoch)) && !side.covers(epoch))
                 || cells.keySet().stream().anyMatch(this::isInsert)
                 || cells.keySet().stream().allMatch(dot -> side.get(dot.actor()) == 0)
@@ -91,7 +128,6 @@ public final class PlainStarts {
                         .entrySet()
                         .stream()
                         .anyMatch(cell -> cell.getValue() instanceof Cell.Tomb && !side.covers(cell.getKey()));
-        return hasUnknownBeginning && cells.keySet().stream().noneMatch(side::covers);
     }
 
     Value number() {

@@ -58,6 +58,7 @@ class CounterStartTest {
             case "reseeds" -> peer.run("INSERT INTO c INITIAL" + document.replace("{", "{'note': 'new', "));
             case "declares" -> peer.raw("INSERT INTO COLLECTION c (items COUNTER)" + document + NOTHING);
             case "imports" -> peer.raw(RESTARTING + "INSERT INTO COLLECTION c (items COUNTER)" + document);
+            case "totals" -> peer.raw(RESTARTING + "INSERT INTO COLLECTION c (items PN_COUNTER)" + document);
             case "renews" -> peer.run("DELETE FROM c", "INSERT INTO c" + document);
             case "adds" -> peer.run("UPDATE c APPLY items INCREMENT BY " + operand);
             case "pays" -> peer.run("UPDATE c APPLY items PN_INCREMENT BY " + operand);
@@ -126,6 +127,15 @@ class CounterStartTest {
             # After a deletion, one insert declares the counter, and the other has a plain number.
             7 | b inserts 1, s pulls b, s deletes, a pulls s, a inserts 0, S inserts 0, b pulls s, B adds 7
             107 | b imports 1, s pulls b, s deletes, a pulls s, a inserts 100, S inserts 100, b pulls s, B adds 7
+            # A plain number after a removal discards a late share of the removed counter, as a declared one does.
+            100 | b inserts 1, b adds 40, a pulls b, a deletes, A inserts 100, b adds 1
+            100 | b inserts 1, b adds 40, a pulls b, a deletes, b adds 1, A inserts 100
+            100 | b imports 1, a pulls b, A renews 100, b adds 1
+            100 | b inserts 1, a pulls b, a deletes, A inserts 100, b adds 1, s pulls a, s pulls b, b adds 2
+            100 | b inserts 1, a pulls b, a deletes, A inserts 100, b adds 1, s pulls a, s pulls b, b deletes
+            97 | b inserts 1, b adds 40, a pulls b, a deletes, A inserts 100, b adds 1, b pulls a, b adds -3
+            95 | b inserts 1, b adds 40, a pulls b, a deletes, A inserts 100, b adds 1, s pulls a, s pulls b, A adds -5
+            50 | b inserts 1, b adds 40, a pulls b, a unsets, A sets 50, b adds 1
             # An insert revives a husk. DO NOTHING keeps its count, and a plain one starts the counter.
             6 | s inserts 0, a pulls s, a adds 5, s deletes, a pulls s, a inserts 0, a adds 1
             92 | s inserts 0, a pulls s, a adds 9, s deletes, a pulls s, b pulls s, a creates 100, a adds -5, b inserts 100, b adds -3
@@ -226,6 +236,24 @@ class CounterStartTest {
         play(steps);
         syncAll();
         assertThat(peers).extracting(peer -> peer.withoutSchema().items()).containsOnly(count);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            100 | a seeds 100, b reseeds 100
+            92 | a seeds 100, a pays -5, b reseeds 100, b pays -3
+            92 | a seeds 100, a pays -5, b seeds 0, b pays -3
+            92 | a seeds 100, a pays -5, B seeds 100, B pays -3
+            42 | s inserts 50, s pays -5, a seeds 100, a pays -3
+            44 | s inserts 50, a seeds 200, s pulls a, s pays -5, b seeds 100, b pays -1
+            42 | a totals 100, a pays -5, b totals 50, b pays -3
+            42 | a upserts 100, a pays -5, b upserts 50, b pays -3
+            45 | a seeds 100, a pays -5, s totals 50
+            100 | b inserts 1, b pays 40, a pulls b, a deletes, A inserts 100, b pays 1
+            """)
+    void a_pn_counter_has_one_start_value(String count, String steps) {
+        peers.forEach(peer -> peer.options = new ListPeer(peer.store, "PN_COUNTER").options);
+        all_peers_end_with_the_same_count(count, steps);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.ibid.core.crdt.MergeOutcome;
 import io.ibid.core.crdt.MergedEvents;
 import io.ibid.core.crdt.Mistake;
 import io.ibid.core.crdt.PlainStarts;
+import io.ibid.core.crdt.PnDefaults;
 import io.ibid.core.crdt.UndoActors;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Logs;
@@ -534,6 +535,7 @@ public final class Apply {
         isAmended |=
                 outcome.changed() && HiddenStarts.reveal(document, before, delta.vv(), this::settlesEditsOf, commit);
         isAmended |= outcome.changed() && PlainStarts.settle(document, before, delta.vv(), commit);
+        isAmended |= outcome.changed() && PnDefaults.settle(document, before, delta.vv(), commit);
         if (outcome.receiverKnewMore() || deletion != null || isAmended) {
             addRepair(staged.key());
         }

@@ -241,7 +241,7 @@ public final class Transaction implements Target {
         // An updating upsert may hold a copied total, which is no start value.
         boolean isUpsert = policy == Conflict.UPDATE || policy == Conflict.UPDATE_LOCAL_DIFF;
         if (isUpsert) {
-            edit.insert(hideHusks());
+            edit.insertTotals(hideHusks(), typing::declaresByName);
         } else {
             create(edit, typing, policy == Conflict.NOTHING && !(given instanceof Value.Missing));
         }
@@ -260,7 +260,7 @@ public final class Transaction implements Target {
     /** @param expectsOthers whether other peers may insert the same id, whose counts a restart would discard */
     private void create(Edit edit, Typing typing, boolean expectsOthers) {
         if (typing.restartsCounters()) {
-            edit.insert(hideHusks());
+            edit.insertTotals(hideHusks(), typing::declaresByName);
         } else if (expectsOthers) {
             edit.createWithOthers(hideHusks());
         } else {
