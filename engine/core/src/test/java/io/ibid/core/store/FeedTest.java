@@ -72,6 +72,26 @@ class FeedTest {
                 + "}}";
     }
 
+    @Test
+    void a_feed_that_begins_to_hide_husks_requires_a_requery_and_omits_them() {
+        try (TestStore other = new TestStore(2)) {
+            ListPeer here = new ListPeer(store, "STRING").withoutSchema();
+            ListPeer there = new ListPeer(other, "STRING").withoutSchema();
+            here.run("INSERT INTO cars DOCUMENTS ({'_id': 1, 'n': 1}), ({'_id': 2, 'n': 1})");
+            here.syncWith(there);
+            here.run("DELETE FROM cars");
+            there.run("UPDATE cars SET n = 2 WHERE _id = 1");
+            TestUnit.pull(store, other);
+            create(null, LARGE, false);
+
+            store.write(FeedWork.followHuskSetting(store.store.head(), 1, true));
+            there.run("UPDATE cars SET n = 2 WHERE _id = 2");
+            TestUnit.pull(store, other);
+
+            assertThat(pending(store)).singleElement().asString().contains("requeryRequired");
+        }
+    }
+
     private List<Batch.Put> entries(byte... prefix) {
         List<Batch.Put> entries = new ArrayList<>();
         try (Snapshot snapshot = store.storage.snapshot();

@@ -207,6 +207,7 @@ final class Delivery {
         if (store.hasGap()) {
             store.closeGap();
         }
+        store.followHuskSetting(); // a feed stores the setting, whose default or configured value may have changed since
         followSchema();
         reportDrops(outbox());
         storePosition();

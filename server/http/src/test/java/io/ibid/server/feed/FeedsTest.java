@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -163,6 +164,30 @@ class FeedsTest {
         assertThat(events("f")).hasSize(3);
         assertThat(events("f").get(1)).isEqualTo("{'txnId':1,'type':'requeryRequired','documents':[]}");
         assertThat(events("f").get(2)).contains("'newValue':{'_id':0,'n':0,'tip':5}");
+    }
+
+    @Test
+    void a_feed_that_was_stored_with_visible_husks_hides_them_after_a_start() throws InterruptedException {
+        create("f", "", "");
+        Map.Entry<Integer, FeedDefinition> feed = storedFeed();
+        awaitIdle("f");
+        FeedDefinition.Source showing = feed.getValue().source().hidingHusks(false);
+        server.database.feeds().update(feed.getKey(), feed.getValue().withSource(showing));
+        server.close();
+        server = new RealServer(folder);
+
+        Wait.until(() -> storedFeed().getValue().source().differsInHusks(false));
+    }
+
+    @Test
+    void a_feed_follows_the_setting_for_husks() {
+        create("f", "", "");
+        execute("ALTER SYSTEM SET hide_husked_documents = false");
+        assertThat(storedFeed().getValue().source().differsInHusks(false)).isFalse();
+    }
+
+    private Map.Entry<Integer, FeedDefinition> storedFeed() {
+        return server.database.feeds().feeds().definitions().entrySet().iterator().next();
     }
 
     @Test

@@ -28,7 +28,7 @@ public sealed interface FeedStep {
     record Sweep() implements FeedStep {}
 
     /**
-     * Gives a feed the definition under a changed schema.
+     * Gives a feed the definition under a changed schema, or a changed setting for husks.
      *
      * @param requeries whether stored documents may look different now, of which no event would tell the consumer
      */

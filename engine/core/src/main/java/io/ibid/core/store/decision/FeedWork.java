@@ -80,6 +80,18 @@ public final class FeedWork {
                 new FeedStep.Retype(feed, stored.withSource(stored.source().under(schema)), mayHaveDocuments));
     }
 
+    /** Makes a feed's later events hide or show husks. Its consumer must requery if there are any. */
+    public static Change followHuskSetting(Head head, int feed, boolean hideHusks) {
+        Image image = head.image();
+        FeedDefinition stored = image.feeds().definitions().get(feed);
+        if (stored == null || !stored.source().differsInHusks(hideHusks)) {
+            return Change.NOTHING;
+        }
+        boolean hasHusks = image.existing(null).stream()
+                .anyMatch(name -> stored.source().covers(name) && image.count(name).husks() > 0);
+        return change(head, new FeedStep.Retype(feed, stored.withSource(stored.source().hidingHusks(hideHusks)), hasHusks));
+    }
+
     private static void requireSmall(FeedDefinition definition) {
         if (FEED_DEFINITION_BYTES.isExceededBy(definition.encode().length)) {
             throw new IbidException(

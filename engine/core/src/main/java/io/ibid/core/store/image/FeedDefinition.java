@@ -122,6 +122,15 @@ public record FeedDefinition(String name, Source source, long retentionBytes, lo
             return new Source(collection, condition, hideHusks, other);
         }
 
+        /** Whether this source differs from the setting {@code hide_husked_documents}. A connector has its own rules for husks. */
+        public boolean differsInHusks(boolean hides) {
+            return !isOfConnector() && hideHusks != hides;
+        }
+
+        public Source hidingHusks(boolean hides) {
+            return new Source(collection, condition, hides, schema);
+        }
+
         /** Returns the covered collections that another schema declares differently. A connector has none. */
         public List<String> changedBy(DeclaredSchema other) {
             if (isOfConnector() || schema.equals(other)) {

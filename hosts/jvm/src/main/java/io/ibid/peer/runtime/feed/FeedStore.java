@@ -16,6 +16,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.peer.runtime.thread.InFlight;
 import io.ibid.peer.runtime.thread.Loop;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -104,6 +105,19 @@ public final class FeedStore {
         for (int feed : feeds().definitions().keySet()) {
             followSchema(feed);
         }
+    }
+
+    /** Makes all feeds hide or show husks, as the database's queries do. */
+    public void followHuskSetting() throws InterruptedException {
+        for (Map.Entry<Integer, FeedDefinition> feed : feeds().definitions().entrySet()) {
+            if (feed.getValue().source().differsInHusks(hidesHusks())) {
+                write(head -> FeedWork.followHuskSetting(head, feed.getKey(), hidesHusks()));
+            }
+        }
+    }
+
+    private boolean hidesHusks() {
+        return database.settings().reading().hideHusks();
     }
 
     /** Makes a feed follow the database's schema. Returns null, or why the feed must keep its earlier one. */

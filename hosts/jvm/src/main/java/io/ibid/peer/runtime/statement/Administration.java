@@ -53,11 +53,13 @@ public final class Administration {
         return switch (run.kind().needs()) {
             case SETTINGS -> {
                 DeclaredSchema before = database.settings().options().schema();
+                boolean hidHusks = hidesHusks();
                 Result result = run.configure(settingsFor(run.options()));
                 if (run.kind() == StatementKind.ALTER_SYSTEM) {
                     sync.parametersChanged();
-                    if (!before.equals(database.settings().options().schema())) {
-                        retypeFeeds();
+                    boolean changesSchema = !before.equals(database.settings().options().schema());
+                    if (changesSchema || hidHusks != hidesHusks()) {
+                        retypeFeeds(changesSchema);
                     }
                 }
                 yield result;
@@ -68,13 +70,20 @@ public final class Administration {
         };
     }
 
-    private void retypeFeeds() {
+    private boolean hidesHusks() {
+        return database.settings().reading().hideHusks();
+    }
+
+    private void retypeFeeds(boolean changesSchema) {
         try {
-            feeds.followSchema();
+            if (changesSchema) {
+                feeds.followSchema();
+            }
+            feeds.followHuskSetting();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IbidException(
-                    ErrorCode.QUERY_EXECUTION, "Interrupted while the feeds were adopting the changed schema", e);
+                    ErrorCode.QUERY_EXECUTION, "Interrupted while the feeds were adopting the changed setting", e);
         }
     }
 
