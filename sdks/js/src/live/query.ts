@@ -1,20 +1,13 @@
 import { type Ditto, type DittoError, type DQLQueryArguments, Logger } from '../index.ts';
 import { isSameData } from '../plain-data.ts';
 import type { UserEpoch } from '../user-epochs.ts';
+import { CallFollower, type QueryCall } from './follower.ts';
 import { keyOf } from './key.ts';
 import { LiveSource, observeRows, type SourceRequest, type Stop } from './source.ts';
 import type { QueryOptions, QueryState } from './types.ts';
 
 const NO_ROWS = Object.freeze([]);
 const DISABLED: QueryState<never> = Object.freeze({ data: NO_ROWS, isLoading: false });
-
-/** A result whose rows contain the time causes a render with a new time. This delay slows that loop down. */
-const FOLLOW_DELAY_MS = 200;
-
-export interface QueryCall {
-  readonly query: string;
-  readonly args: DQLQueryArguments | undefined;
-}
 
 export function queryRequest<T>(
   ditto: Ditto | null,
@@ -31,10 +24,7 @@ export function queryRequest<T>(
 
 /** The rows of one query with one set of arguments. */
 export class QuerySource<T> extends LiveSource<QueryState<T>> {
-  #call: QueryCall;
-  /** The call to run next. It waits until the present one has a result, so that a stream of changes cannot starve the query. */
-  #nextCall: QueryCall | undefined;
-  #phase: 'loading' | 'answered' | 'aboutToFollow' = 'loading';
+  readonly #follower: CallFollower;
   /** The latest rows of this source or a previous one, with the user for whom the engine selected them. */
   #latest: { rows: readonly T[]; epoch: UserEpoch | undefined } | undefined;
 
@@ -46,7 +36,7 @@ export class QuerySource<T> extends LiveSource<QueryState<T>> {
   ) {
     // React abandons a render whose state is the same object as before, even if it is of another source.
     super(enabled ? ditto : null, enabled ? Object.freeze({ data: NO_ROWS, isLoading: true }) : DISABLED);
-    this.#call = call;
+    this.#follower = new CallFollower(call, () => this.restart());
     this.#latest = previous?.ditto === this.ditto ? previous.#latest : undefined;
     if (keepPreviousData && this.#latest && this.#latest.epoch === this.epoch) {
       this.publish({ data: this.#latest.rows, isLoading: true });
@@ -62,31 +52,11 @@ export class QuerySource<T> extends LiveSource<QueryState<T>> {
 
   /** Changes the call soon, and shows the former rows meanwhile. */
   follow(call: QueryCall): void {
-    this.#nextCall = keyOf('', call) === keyOf('', this.#call) ? undefined : call;
-    this.#followLater();
-  }
-
-  #followLater(): void {
-    if (this.#nextCall && this.#phase === 'answered') {
-      this.#phase = 'aboutToFollow';
-      setTimeout(() => {
-        this.#call = this.#nextCall ?? this.#call;
-        this.#nextCall = undefined;
-        this.#phase = 'loading';
-        this.restart();
-      }, FOLLOW_DELAY_MS).unref?.();
-    }
-  }
-
-  #onAnswer(): void {
-    if (this.#phase === 'loading') {
-      this.#phase = 'answered';
-      this.#followLater();
-    }
+    this.#follower.follow(call);
   }
 
   protected override observe(ditto: Ditto): Stop {
-    const { query, args } = this.#call;
+    const { query, args } = this.#follower.call;
     warnOfMisplacedOptions(query, args);
     let reused: WeakMap<object, T> | undefined;
     const onRows = (selected: T[]) => {
@@ -94,7 +64,7 @@ export class QuerySource<T> extends LiveSource<QueryState<T>> {
       reused ??= findEqualRows(selected, this.#latest?.rows ?? []);
       const rows = selected.map((row) => reused?.get(row as object) ?? row);
       this.#latest = { rows, epoch: this.epoch };
-      this.#onAnswer();
+      this.#follower.onAnswer();
       const { data, isLoading, error } = this.getState();
       if (isLoading || error || rows.length !== data.length || rows.some((row, index) => row !== data[index])) {
         this.publish({ data: rows, isLoading: false });
@@ -102,7 +72,7 @@ export class QuerySource<T> extends LiveSource<QueryState<T>> {
     };
     const onError = (error: DittoError) => {
       this.#latest = undefined;
-      this.#onAnswer();
+      this.#follower.onAnswer();
       if (error.message !== this.getState().error?.message) {
         // An app that reads only `data` would show an empty list, and no reason.
         Logger.warning(`A live query has failed: ${error.message}`);

@@ -1,7 +1,7 @@
 // A component that suspends has no state in which it could notice a volatile argument. So the attempts to render are compared by their query.
 import type { Ditto } from '../index.ts';
+import type { QueryCall } from '../live/follower.ts';
 import { keyOf } from '../live/key.ts';
-import type { QueryCall } from '../live/query.ts';
 import { Volatility } from './volatile.ts';
 
 /** React renders a long list in slices. An attempt has ended when no component has suspended for this long. */

@@ -1,6 +1,7 @@
 import { useEffect, useRef } from 'react';
 import type { Ditto } from '../index.ts';
-import type { QueryCall, QuerySource } from '../live/query.ts';
+import type { QueryCall } from '../live/follower.ts';
+import type { QuerySource } from '../live/query.ts';
 import type { Stop } from '../live/source.ts';
 import type { QueryState } from '../live/types.ts';
 import { suspend, volatilityInRetries } from './retries.ts';

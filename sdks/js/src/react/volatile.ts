@@ -1,8 +1,9 @@
 // An argument such as `Date.now()` is volatile: it changes with every render, so the render that should show a result asks for another query.
 import { useInsertionEffect, useRef } from 'react';
 import { type Ditto, Logger } from '../index.ts';
+import type { QueryCall } from '../live/follower.ts';
 import { keyOf } from '../live/key.ts';
-import { type QueryCall, type QuerySource, queryRequest } from '../live/query.ts';
+import { type QuerySource, queryRequest } from '../live/query.ts';
 import type { SourceRequest } from '../live/source.ts';
 import type { QueryOptions, QueryState } from '../live/types.ts';
 import { useLive } from './source.ts';
@@ -62,14 +63,19 @@ export class Volatility {
     return parts.length === this.parts.length ? this : new Volatility(parts, [], 0);
   }
 
+  /** Identifies a call without its volatile parts. */
+  keyOf(call: QueryCall): string {
+    const steadyParts = [...partsOf(call)].filter(([part]) => !this.parts.includes(part));
+    return this.parts.length === 0 ? keyOf(call.query, call.args) : keyOf('volatile', steadyParts);
+  }
+
   /** The volatile parts do not identify the source, which follows them in the background. */
   request<T>(ditto: Ditto, call: QueryCall, options?: QueryOptions): SourceRequest<QuerySource<T>> {
     const request = queryRequest<T>(ditto, call.query, call.args, options);
     if (this.parts.length === 0 || options?.enabled === false) {
       return request;
     }
-    const steadyParts = [...partsOf(call)].filter(([part]) => !this.parts.includes(part));
-    return { ...request, key: keyOf('volatile', steadyParts), update: (source) => source.follow(call) };
+    return { ...request, key: this.keyOf(call), update: (source) => source.follow(call) };
   }
 
   /** Logs the parts that were not known to be volatile before. */
@@ -97,14 +103,20 @@ function volatilitySince(last: CommittedRender, call: QueryCall): Volatility {
   return last.isOutdated() ? known.afterResult(last.call, call) : known;
 }
 
-/** Returns the state of a query, whose arguments may be volatile. */
-export function useLiveQuery<T>(ditto: Ditto, call: QueryCall, options?: QueryOptions): QueryState<T> {
+/** Compares a hook's calls across renders. `isOutdated` tells whether the query has had a result since this render. */
+export function useVolatility(call: QueryCall, isOutdated: () => boolean): Volatility {
   const committed = useRef<CommittedRender | undefined>(undefined);
   const volatility = committed.current ? volatilitySince(committed.current, call) : Volatility.NONE;
-  const [state, source] = useLive(volatility.request<T>(ditto, call, options));
   useInsertionEffect(() => {
     volatility.warn(call, committed.current?.volatility);
-    committed.current = { call, volatility, atMs: Date.now(), isOutdated: () => source.getState() !== state };
+    committed.current = { call, volatility, atMs: Date.now(), isOutdated };
   });
+  return volatility;
+}
+
+/** Returns the state of a query, whose arguments may be volatile. */
+export function useLiveQuery<T>(ditto: Ditto, call: QueryCall, options?: QueryOptions): QueryState<T> {
+  const volatility = useVolatility(call, (): boolean => source.getState() !== state);
+  const [state, source] = useLive(volatility.request<T>(ditto, call, options));
   return state;
 }

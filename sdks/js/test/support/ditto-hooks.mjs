@@ -82,6 +82,26 @@ export async function testDittoHooks(t, tab) {
     assert.deepEqual(outcome, [true, 1, false, 0, 1]);
   });
 
+  await t.test('useQuery shows live items if an argument changes with every render, and names it', async () => {
+    tab.log.length = 0;
+    const outcome = await tab.run(async () => {
+      const [{ store, sync }] = both;
+      let renders = 0;
+      mount(() => hooks.useQuery('SELECT * FROM vans WHERE :now > 0', { queryArguments: { now: ++renders } }));
+      await until(() => result?.isLoading === false);
+      await store.execute("INSERT INTO vans DOCUMENTS ({'_id': 'v'})");
+      await until(() => ids() === 'v');
+      await until(async () => {
+        const before = renders;
+        await new Promise((resolve) => setTimeout(resolve, 300));
+        return renders === before;
+      });
+      return [renders < 200, store.observers.length, sync.subscriptions.length];
+    });
+    assert.deepEqual(outcome, [true, 1, 1]);
+    assert.match(tab.log.join(), /the argument :now changed with every render/);
+  });
+
   await t.test('a rejected subscription, a bad query and a failed setup are errors', () =>
     tab.run(async () => {
       const errors = [];
