@@ -116,8 +116,9 @@ public final class CounterStarts {
      * Returns false if the document cannot take that event.
      */
     static boolean discard(Document document, SlotKey key, Dot cell) {
-        ByteWriter identity =
-                new ByteWriter().bytes(actor(key, Dot.ZERO).bytes()).bytes(cell.actor().bytes());
+        ByteWriter identity = new ByteWriter()
+                .bytes(actor(key, Dot.ZERO).bytes())
+                .bytes(cell.actor().bytes());
         Dot removal = new Dot(HybridClock.max(cell.hlc(), Edit.INITIAL_HLC + 1), Actor.shared(identity.toByteArray()));
         if (!hasCapacity(document) || !add(document, key, removal, Cell.TOMB)) {
             return false;

@@ -274,7 +274,10 @@ public final class Edit implements FieldWriter {
             return; // the copy in a stub has brought back a RESTART, which beats a start
         }
         boolean wouldAddToHusk = isShown && !insert.existed() && current.equals(epoch);
-        if (isSuperseded || wouldAddToHusk || epoch.equals(dot) || !shareStart(key, epoch, Value.of(value), insert.isDeclaredName())) {
+        if (isSuperseded
+                || wouldAddToHusk
+                || epoch.equals(dot)
+                || !shareStart(key, epoch, Value.of(value), insert.isDeclaredName())) {
             restart(path, value);
         } else {
             addToShare(key, epoch, 0);

@@ -159,7 +159,9 @@ public final class HiddenStarts {
                 || (isAbsent && sides.stream().anyMatch(side -> areOfInsertUnknownTo(side, hidden)));
         return mustCount
                 && (conversion != null
-                        || Amendment.cellsOf(slot).keySet().stream().map(Dot::actor).anyMatch(mayAmend))
+                        || Amendment.cellsOf(slot).keySet().stream()
+                                .map(Dot::actor)
+                                .anyMatch(mayAmend))
                 && copy(hidden, isAbsent ? Dot.max(epoch, CounterStarts.latestDeletion(document)) : epoch);
     }
 

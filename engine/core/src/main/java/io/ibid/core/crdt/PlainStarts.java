@@ -78,7 +78,7 @@ public final class PlainStarts {
     /** Whether the number's writer had deleted the document or removed the counter, or had seen another peer do so. */
     private boolean followsRemoval(VersionVector writer) {
         Predicate<Dot> precedes = removal -> writer.covers(removal) && removal.compareTo(writtenAt) <= 0;
-        return !document.reap.filter(precedes::test).isEmpty()
+        return !document.reap.filter(precedes).isEmpty()
                 || Amendment.cellsOf(document.slots.get(key)).entrySet().stream()
                         .anyMatch(cell -> cell.getValue() instanceof Cell.Tomb && precedes.test(cell.getKey()));
     }

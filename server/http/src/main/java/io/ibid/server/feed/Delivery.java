@@ -207,7 +207,8 @@ final class Delivery {
         if (store.hasGap()) {
             store.closeGap();
         }
-        store.followHuskSetting(); // a feed stores the setting, whose default or configured value may have changed since
+        // A feed stores the setting, whose default or configured value may have changed since.
+        store.followHuskSetting();
         followSchema();
         reportDrops(outbox());
         storePosition();

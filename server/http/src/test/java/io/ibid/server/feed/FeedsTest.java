@@ -187,7 +187,13 @@ class FeedsTest {
     }
 
     private Map.Entry<Integer, FeedDefinition> storedFeed() {
-        return server.database.feeds().feeds().definitions().entrySet().iterator().next();
+        return server.database
+                .feeds()
+                .feeds()
+                .definitions()
+                .entrySet()
+                .iterator()
+                .next();
     }
 
     @Test

@@ -88,8 +88,11 @@ public final class FeedWork {
             return Change.NOTHING;
         }
         boolean hasHusks = image.existing(null).stream()
-                .anyMatch(name -> stored.source().covers(name) && image.count(name).husks() > 0);
-        return change(head, new FeedStep.Retype(feed, stored.withSource(stored.source().hidingHusks(hideHusks)), hasHusks));
+                .anyMatch(name ->
+                        stored.source().covers(name) && image.count(name).husks() > 0);
+        return change(
+                head,
+                new FeedStep.Retype(feed, stored.withSource(stored.source().hidingHusks(hideHusks)), hasHusks));
     }
 
     private static void requireSmall(FeedDefinition definition) {

@@ -57,7 +57,8 @@ public final class Administration {
                 Result result = run.configure(settingsFor(run.options()));
                 if (run.kind() == StatementKind.ALTER_SYSTEM) {
                     sync.parametersChanged();
-                    boolean changesSchema = !before.equals(database.settings().options().schema());
+                    boolean changesSchema =
+                            !before.equals(database.settings().options().schema());
                     if (changesSchema || hidHusks != hidesHusks()) {
                         retypeFeeds(changesSchema);
                     }
