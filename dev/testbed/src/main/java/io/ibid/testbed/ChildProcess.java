@@ -73,8 +73,11 @@ public abstract class ChildProcess {
             ProcessBuilder builder = new ProcessBuilder(prepare())
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-            // The user's variables configure the user's own server, not these processes.
-            builder.environment().keySet().removeIf(variable -> variable.startsWith("IBID_"));
+            // The user's variables configure the user's own server, not these processes. One only moves the default
+            // token.
+            builder.environment()
+                    .keySet()
+                    .removeIf(variable -> variable.startsWith("IBID_") && !variable.equals("IBID_USER_DIR"));
             Process started = builder.start();
             process = started;
             paused = false;

@@ -26,7 +26,7 @@ function Step({ title, children }) {
 }
 
 function LoginHints({ target, caOption }) {
-  const token = target.provider === null ? "the server's development token (--dev-token)" : `a token that the provider ${target.provider} accepts`;
+  const token = target.provider === null ? "the server's development token (--dev-token, by default in ~/.ibid/dev-token)" : `a token that the provider ${target.provider} accepts`;
   return html`
     ${target.needsToken && html`<p class="muted">First set the environment variable <code>TOKEN</code> to ${token}.</p>`}
     ${location.protocol === 'https:' &&
