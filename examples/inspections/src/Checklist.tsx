@@ -8,20 +8,28 @@ import type { Checklists } from './schema.generated';
 import { UnsentText } from './UnsentText';
 import { forgetUnsent, useUnsent } from './unsent';
 
-const CHECKLIST = `SELECT _id, items, conflicts(c) AS conflicts, may_write('checklists', _id) AS mayEdit
-  FROM checklists c WHERE _id = :job`;
+const CHECKLIST = `SELECT _id, items, conflicts(c) AS conflicts, removed_edits(c) AS removedEdits,
+  may_write('checklists', _id) AS mayEdit FROM checklists c WHERE _id = :job`;
 const APPEND = 'UPDATE checklists SET items = array_append(items, :item) WHERE _id = :job';
+
+type ChecklistRow = Checklists & {
+  conflicts?: Conflict[];
+  /** What was saved in items that somebody else was removing at the same time. */
+  removedEdits?: { edited: { text?: string } }[];
+  mayEdit: boolean;
+};
 
 export function Checklist({ job }: { job: JobId }) {
   const { store } = useDitto();
   const { userID: user } = useUser();
-  const checklist = useQuery<Checklists & { conflicts?: Conflict[]; mayEdit: boolean }>(CHECKLIST, { job }).data.at(0);
+  const checklist = useQuery<ChecklistRow>(CHECKLIST, { job }).data.at(0);
   const rewordings = useUnsent(user).filter((entry) => entry.subject === job.id && isRewording(entry));
   const [isEditing, setEditing] = useState(false);
   if (!checklist) {
     return null;
   }
   const items = checklist.items ?? [];
+  const removedWordings = new Set(checklist.removedEdits?.flatMap(({ edited }) => edited.text ?? []));
   const mayAdd = checklist.mayEdit && !isEditing;
 
   function append(text: string) {
@@ -43,6 +51,13 @@ export function Checklist({ job }: { job: JobId }) {
       ) : (
         <ChecklistItems job={job} items={items} conflicts={checklist.conflicts ?? []} mayEdit={checklist.mayEdit} />
       )}
+      {mayAdd &&
+        [...removedWordings].map((text) => (
+          <div key={text} className="row">
+            <span>A removed item was also reworded to “{text}”.</span>
+            <Form label="Add it as an item" onSubmit={() => append(text)} />
+          </div>
+        ))}
       {mayAdd &&
         rewordings.map((entry) => (
           <UnsentText

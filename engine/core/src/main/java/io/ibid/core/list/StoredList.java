@@ -161,6 +161,11 @@ public record StoredList(List<Element> elements, List<String> remains) {
         return moved == null ? inserted : ListPosition.read(moved);
     }
 
+    /** Returns whether a decoded entry is what a concurrent edit or move has left of a removed element. */
+    public static boolean isRemains(Value entry) {
+        return !of(Value.Struct.EMPTY.with(VALUE, entry)).remains.isEmpty();
+    }
+
     private static boolean isRemains(View entry) {
         int known = (entry.field(MOVED) == null ? 0 : 1) + (entry.field(VALUE) == null ? 0 : 1);
         return known > 0 && known == entry.size();

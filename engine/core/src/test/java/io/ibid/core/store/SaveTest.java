@@ -274,6 +274,27 @@ class SaveTest {
                 .isEqualTo(elements(unsaved));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            # type | read | edited | after the removal | removed edits
+            LIST | [A{'x':1},B] | [A{'x':2},B] | [B] | [{'edited':{'x':2},'path':['items','A']}]
+            LIST | [A{'x':1},B] | [B,A{'x':1}] | [] | MISSING
+            LIST (l LIST) | [A{'l':[B{'x':1}]}] | [A{'l':[B{'x':2}]}] | [A{'l':[]}] | [{'edited':{'x':2},'path':['items','A','l','B']}]
+            MAP | {'a':{'value':1}} | {'a':{'value':2}} | {} | MISSING
+            """)
+    void an_edit_whose_element_is_removed_concurrently_can_be_read(
+            String type, String read, String edited, String removed, String edits) {
+        ListPeer saver = new ListPeer(1, type).insert(elements(read));
+        ListPeer remover = new ListPeer(2, type);
+        remover.syncWith(saver);
+        saver.run(save(elements(read), elements(edited)));
+        remover.run(save(elements(read), elements(removed)));
+        saver.syncWith(remover);
+
+        String query = "SELECT removed_edits(c) FROM c";
+        assertThat(saver.run(query)).isEqualTo(edits).isEqualTo(remover.run(query));
+    }
+
     @Test
     void each_document_has_its_own_unsaved_edits() {
         ListPeer peer = new ListPeer(1, "STRING").insert("'b'");

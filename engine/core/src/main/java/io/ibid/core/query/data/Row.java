@@ -120,6 +120,11 @@ public interface Row {
         return Value.MISSING;
     }
 
+    /** Returns an array of {@code {path, edited}} for each list element that was edited and removed concurrently, or MISSING. */
+    default Value removedEdits() {
+        return Value.MISSING;
+    }
+
     /** Returns the CRDT type of a field that this row shows, or null if the row is no stored document. */
     default @Nullable FieldType typeAt(Path path) {
         return null;

@@ -45,6 +45,9 @@ final class CallCompiler {
         if (call.name().equalsIgnoreCase("conflicts")) {
             return ofDocument(call, Row::conflicts);
         }
+        if (call.name().equalsIgnoreCase("removed_edits")) {
+            return ofDocument(call, Row::removedEdits);
+        }
         if (call.name().equalsIgnoreCase("regexp_like")) {
             return regexpLike(call);
         }

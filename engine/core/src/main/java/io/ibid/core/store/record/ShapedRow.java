@@ -47,6 +47,11 @@ final class ShapedRow extends DocumentRow {
     }
 
     @Override
+    public Value removedEdits() {
+        return RemovedEdits.of(record, typing);
+    }
+
+    @Override
     public Value field(Path path) {
         return field(path, MisfitListener.NONE);
     }

@@ -24,6 +24,6 @@ export const FUNCTIONS = words(`
   date_trunc decode deserialize_json duration_cast duration_format ends_with field_types floor greatest ifmissing ifmissingornull ifnull is_boolean
   is_number is_string ismissing ismissingornull isnull joinstr json_type least lower lpad ltrim match may_write missingif nullif nvl object_concat
   object_keys object_length object_put object_remove object_rename object_set object_size object_unset object_values pi plain_query pos power rank
-  regexp_like repeat replace request_info reverse round round_even rpad rtrim serialize_json siblings sign split sqrt starts_with subscribed substr
-  title trim trunc type tz_offset unsaved upper
+  regexp_like removed_edits repeat replace request_info reverse round round_even rpad rtrim serialize_json siblings sign split sqrt starts_with
+  subscribed substr title trim trunc type tz_offset unsaved upper
 `);
