@@ -102,7 +102,8 @@ public final class Tasks {
         ditto.sync.registerSubscription("SELECT * FROM tasks");
         // Sync starts first, so that its warnings appear above the list and the prompt.
         ditto.sync.start();
-        ditto.store.registerObserver("SELECT * FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id", this::show);
+        ditto.store.registerObserver(
+                "SELECT * FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id", this::show);
         while (true) {
             try {
                 String line = reader.readLine("> ").strip();
