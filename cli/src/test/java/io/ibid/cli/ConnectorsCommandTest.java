@@ -111,11 +111,7 @@ final class ConnectorsCommandTest {
             assertThat(setup.err()).contains("\"passwordHash\"", "keyless is left out");
             assertThat(Files.readString(Path.of(file)))
                     .contains(
-                            "columns: [id, uid, shop_id]",
-                            "omit: []",
-                            "# id: [uid]",
-                            "# id: [shop_id, uid]",
-                            "has no primary key");
+                            "columns: [id, uid, shop_id]", "# id: [uid]", "# id: [shop_id, uid]", "has no primary key");
             assertThat(local("connectors", "setup", "shop", address, password, "--write-config", file)
                             .err())
                     .contains("exists already");
@@ -143,9 +139,15 @@ final class ConnectorsCommandTest {
             updateTables(postgres, Path.of(file));
             decideNewColumns(postgres);
             succeed("connectors delete shop");
-            assertThat(run(KEY, "connectors create shop --keep postgres --table", "\"Staff\"", address, password)
-                            .err())
-                    .contains("warning", "passwordHash");
+            String create = "connectors create shop --keep postgres --table";
+            assertThat(run(KEY, create, "\"Staff\"", address, password).err()).contains("error", "passwordHash");
+            succeed(
+                    create,
+                    "\"Staff\"",
+                    address,
+                    password,
+                    "--allow-column=\"Staff\".\"passwordHash\"",
+                    "--omit-column=\"Staff\".\"pushToken\"");
             awaitDocuments("SELECT passwordHash FROM Staff", "{\"passwordHash\":\"secret\"}");
             succeed("connectors delete shop");
         }
@@ -287,7 +289,10 @@ final class ConnectorsCommandTest {
         postgres.sql(DATABASE, "TRUNCATE ibid.positions; UPDATE orders SET price = 5");
         awaitShown("\"state\":\"halted\"");
         succeed("dql", "UPDATE orders SET price = 6");
-        assertThat(run(KEY, "connectors delete shop").err()).contains("has not confirmed 1 of", "--keep ibid");
+        assertThat(run(KEY, "connectors delete shop").err()).contains("has not confirmed 1 of", "--force");
+        succeed("connectors delete shop --force");
+        assertThat(succeed("dql --format json", "SELECT remedy FROM connector_rejections"))
+                .contains("--keep ibid");
 
         succeed(
                 "connectors create shop --keep ibid --table orders --postgres " + postgres.url(DATABASE)

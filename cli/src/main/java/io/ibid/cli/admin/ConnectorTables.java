@@ -55,13 +55,13 @@ final class ConnectorTables {
     @Option(
             names = "--allow-column",
             paramLabel = "TABLE.COLUMN",
-            description = "For update: a column that syncs from now on, such as one that is held back. Repeatable.")
+            description = "A column that syncs although it is new, or looks like a secret. Repeatable.")
     private List<String> allowedColumns = new ArrayList<>();
 
     @Option(
             names = "--omit-column",
             paramLabel = "TABLE.COLUMN",
-            description = "For update: a column that does not sync, and leaves the documents. Repeatable.")
+            description = "A column that does not sync, and leaves the documents. Repeatable.")
     private List<String> omittedColumns = new ArrayList<>();
 
     boolean hasFile() {
@@ -79,13 +79,15 @@ final class ConnectorTables {
 
     /** Returns the fields of a request that choose all tables. */
     Value.Struct chosen() {
-        return file != null
-                ? read(file)
-                : Value.Struct.builder()
-                        .put("tables", texts(tables))
-                        .put("readOnly", texts(readOnly))
-                        .put("counters", texts(counters))
-                        .build();
+        if (file != null) {
+            return read(file);
+        }
+        Value.Struct named = Value.Struct.builder()
+                .put("tables", texts(tables))
+                .put("readOnly", texts(readOnly))
+                .put("counters", texts(counters))
+                .build();
+        return allowedColumns.isEmpty() && omittedColumns.isEmpty() ? named : changed(() -> named);
     }
 
     /** Returns the fields of an update. A file replaces the connector's tables, and flags change them. */

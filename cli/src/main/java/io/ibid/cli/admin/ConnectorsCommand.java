@@ -162,8 +162,15 @@ public final class ConnectorsCommand extends ResourceCommand {
     private Connector.@Nullable Keep keep;
 
     @Option(
+            names = "--unlimited-wal",
+            description =
+                    "For create: accept that PostgreSQL has no max_slot_wal_keep_size, so that its disk can fill.")
+    private boolean acceptsUnlimitedWal;
+
+    @Option(
             names = "--force",
-            description = "Delete the connector even if PostgreSQL is unreachable. You must then drop its slot.")
+            description =
+                    "Delete the connector even if PostgreSQL is unreachable, whose slot you must then drop. Unconfirmed changes are listed as rejected.")
     private boolean force;
 
     @Option(
@@ -273,8 +280,10 @@ public final class ConnectorsCommand extends ResourceCommand {
             case "--config", "--table", "--read-only", "--postgres", "--password-file", "--postgres-ca" ->
                 action == Action.SETUP || action == Action.CREATE || action == Action.UPDATE;
             case "--user", "--write-config" -> action == Action.SETUP;
-            case "--counter", "--retention", "--wait" -> action == Action.CREATE || action == Action.UPDATE;
-            case "--remove-table", "--remove-counter", "--allow-column", "--omit-column" -> action == Action.UPDATE;
+            case "--counter", "--retention", "--wait", "--allow-column", "--omit-column" ->
+                action == Action.CREATE || action == Action.UPDATE;
+            case "--unlimited-wal" -> action == Action.CREATE;
+            case "--remove-table", "--remove-counter" -> action == Action.UPDATE;
             case "--keep" -> action == Action.CREATE || action == Action.UPDATE || action == Action.RESYNC;
             case "--rejection", "--all" -> action == Action.RETRY || action == Action.GIVE_UP;
             case "--force" -> action == Action.DELETE;
@@ -361,7 +370,11 @@ public final class ConnectorsCommand extends ResourceCommand {
     }
 
     private Value.Struct definition() {
-        return withAll(settings().put("name", Value.of(name())), tables.chosen());
+        return withAll(
+                settings()
+                        .put("name", Value.of(name()))
+                        .put("unlimitedWal", acceptsUnlimitedWal ? Value.TRUE : Value.MISSING),
+                tables.chosen());
     }
 
     /** Returns the fields that were given for a creation or an update, other than the tables. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -99,6 +100,9 @@ public final class LocalPostgres extends ChildProcess implements AutoCloseable {
         command.addAll(List.of("--pgdata=" + data(), "--username=" + USER, "--pwfile=" + passwordFile()));
         command.addAll(List.of("--auth=scram-sha-256", "--encoding=UTF8", "--locale=C", "--no-sync"));
         run("initdb", new ProcessBuilder(command).directory(folder.toFile()), "");
+        // Unlike an argument of the server, this line yields to ALTER SYSTEM.
+        Files.writeString(
+                data().resolve("postgresql.conf"), "max_slot_wal_keep_size = 10GB\n", StandardOpenOption.APPEND);
     }
 
     public int port() {

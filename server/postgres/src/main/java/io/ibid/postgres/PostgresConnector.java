@@ -15,6 +15,7 @@ import io.ibid.postgres.store.ConnectedDocuments;
 import io.ibid.postgres.store.ConnectorStore;
 import io.ibid.postgres.store.CopyPlan;
 import io.ibid.postgres.undo.PostgresUndo;
+import io.ibid.postgres.waiting.AbandonedWrites;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.ConnectorUndo;
 import io.ibid.server.feed.UnappliedWrites;
@@ -98,6 +99,11 @@ final class PostgresConnector implements Connector {
         return Fields.invalid("the replication slot cannot be dropped, because " + cause
                 + ". After a deletion by force, run SELECT pg_drop_replication_slot('" + session.slot()
                 + "'), or the slot fills PostgreSQL's disk");
+    }
+
+    @Override
+    public void rejectUnconfirmed() throws InterruptedException {
+        new AbandonedWrites(session).reject();
     }
 
     @Override

@@ -24,8 +24,11 @@ import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The entry point of this module, which a server finds through {@link java.util.ServiceLoader}. Immutable. */
@@ -33,6 +36,7 @@ public final class PostgresConnectorType implements ConnectorType {
     private static final String ADDRESS = "postgres";
     private static final String KEEP = "keep";
     private static final String PASSWORD = "password";
+    private static final String UNLIMITED_WAL = "unlimitedWal";
 
     private final TaskScheduler scheduler;
 
@@ -52,15 +56,27 @@ public final class PostgresConnectorType implements ConnectorType {
     @Override
     public Value.Struct configure(Fields requested, Role role) {
         String[] names = {
-            "name", ADDRESS, PASSWORD, "ca", "tables", "readOnly", "counters", "retentionBytes", WaitSetting.FIELD
+            "name",
+            ADDRESS,
+            PASSWORD,
+            "ca",
+            "tables",
+            "readOnly",
+            "counters",
+            "retentionBytes",
+            WaitSetting.FIELD,
+            UNLIMITED_WAL
         };
         requested.allowOnly(names);
         WaitSetting.seconds(requested);
+        if (requested.has(UNLIMITED_WAL) && !(requested.get(UNLIMITED_WAL) instanceof Value.Bool)) {
+            throw Fields.invalid("\"" + UNLIMITED_WAL + "\" must be true or false");
+        }
         ConnectorSettings settings = ConnectorSettings.parse(requested);
         settings.requireVerifiable();
         Value.Struct.Builder configured = Value.Struct.builder();
         for (String name : names) {
-            configured.put(name, requested.get(name));
+            configured.put(name, name.equals(ADDRESS) ? Value.of(settings.urlWithSafeDefault()) : requested.get(name));
         }
         // Slots are shared by all databases of a PostgreSQL server, and other connectors may have the same name.
         String slot = settings.publication() + "_" + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
@@ -97,8 +113,13 @@ public final class PostgresConnectorType implements ConnectorType {
         if (!changed.get("name").equals(stored.get("name"))) {
             throw Fields.invalid("a connector keeps its name");
         }
-        boolean isElsewhere = !changed.get(ADDRESS).equals(stored.get(ADDRESS))
-                || !ColumnValues.areSame(changed.get("ca"), stored.get("ca"));
+        boolean hasNewCa = !ColumnValues.areSame(changed.get("ca"), stored.get("ca"));
+        if (hasNewCa || !changed.get(ADDRESS).equals(stored.get(ADDRESS))) {
+            changed = changed.with(
+                    ADDRESS,
+                    Value.of(ConnectorSettings.parse(new Fields(changed)).urlWithSafeDefault()));
+        }
+        boolean isElsewhere = hasNewCa || !changed.get(ADDRESS).equals(stored.get(ADDRESS));
         if (isElsewhere && changes.indexOf(PASSWORD) < 0 && new Fields(stored).has(PASSWORD)) {
             throw Fields.invalid("a new address or CA needs the \"password\" again, which would be sent there");
         }
@@ -141,25 +162,43 @@ public final class PostgresConnectorType implements ConnectorType {
     }
 
     @Override
-    public void check(
+    public UnaryOperator<Value.Struct> check(
             @Nullable Fields before, Fields configuration, Connector.@Nullable Keep keep, OpenDatabase database) {
         ConnectorSettings settings = ConnectorSettings.parse(configuration);
         TableUpdate update = new TableUpdate(before == null ? List.of() : TableChoice.parse(before), settings);
         if (update.changed().isEmpty()) {
-            return;
+            return UnaryOperator.identity();
         }
         try (Connection sql = settings.connect()) {
-            for (Table table : Catalog.check(sql, inEffect(sql, settings.only(update.changed()), configuration))) {
+            // A column that a migration adds during the check is then checked, but not recorded.
+            UnaryOperator<Value.Struct> recording =
+                    recordingColumns(sql, settings.only(update.changed()), configuration);
+            ConnectorSettings changed = inEffect(sql, settings.only(update.changed()), configuration);
+            boolean needsWalLimit =
+                    before == null && !configuration.get(UNLIMITED_WAL).equals(Value.TRUE);
+            for (Table table : Catalog.check(sql, changed, needsWalLimit)) {
                 boolean isNew = update.earlier(table.choice()) == null;
                 if (isNew && keep == null && ConnectedDocuments.hasDocuments(database, table.collection())) {
                     requireUploadable(sql, table);
                 }
             }
+            return recording;
         } catch (SQLException e) {
             throw Fields.invalid(SqlErrors.describe(e));
         } catch (Halt e) {
             throw Fields.invalid(e.getMessage() + (e.remedy().isEmpty() ? "" : "; " + e.remedy()));
         }
+    }
+
+    private static UnaryOperator<Value.Struct> recordingColumns(
+            Connection sql, ConnectorSettings changed, Fields configuration) throws SQLException {
+        Map<String, Value> shapes = new HashMap<>();
+        for (TableChoice table : changed.tables()) {
+            if (TableRecords.shapeIn(configuration, table.collection()) instanceof Value.Missing) {
+                shapes.put(table.collection(), TableShape.ofPresentColumns(sql, changed, table));
+            }
+        }
+        return stored -> new TableRecords(stored).withFirstShapes(shapes).configuration();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.postgres.table.SetupSql;
+import io.ibid.postgres.table.TablesEdit;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.server.feed.Connector;
@@ -78,7 +79,7 @@ abstract class ConnectorFixture {
                 OpenDatabase closedDatabase = database;
                 Connectors closedConnectors = connectors) {
             if (!connectors.list().isEmpty()) {
-                connectors.delete("shop", false);
+                connectors.delete("shop", true);
             }
             assertThat(sql("SELECT slot_name FROM pg_replication_slots")).isEmpty();
         }
@@ -104,6 +105,13 @@ abstract class ConnectorFixture {
                 .put("counters", texts(tables.contains("stock") ? List.of("stock.shelf") : List.of()))
                 .build();
         connectors.create(request, Role.ADMIN);
+    }
+
+    /** @param column {@code TABLE.COLUMN} */
+    void allow(String column) throws InterruptedException {
+        TablesEdit edit = new TablesEdit(connectors.show("shop").settings());
+        edit.setSynced(column, true);
+        connectors.update("shop", Value.Struct.EMPTY.with("tables", edit.tables()), Role.ADMIN);
     }
 
     /** Returns the SQL for the function {@code obstacle}, which runs a statement before each insert. */

@@ -226,12 +226,37 @@ class ConnectorTest extends ConnectorFixture {
     }
 
     @Test
-    void a_field_reaches_a_column_that_was_added_just_before() throws Exception {
+    void a_parent_with_a_composite_key_precedes_the_child_that_completes_it() throws Exception {
+        sql("""
+                CREATE TABLE orders (flight text, id int, total int, PRIMARY KEY (flight, id));
+                CREATE TABLE lines (flight text, id int, ord int, price int, PRIMARY KEY (flight, id),
+                    FOREIGN KEY (flight, ord) REFERENCES orders);
+                CREATE FUNCTION matches() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+                    IF NEW.total IS DISTINCT FROM (SELECT sum(price) FROM lines WHERE (flight, ord) = (NEW.flight, NEW.id))
+                    THEN RAISE 'the total does not match the lines'; END IF;
+                    RETURN NULL;
+                END $$;
+                CREATE CONSTRAINT TRIGGER matches AFTER INSERT ON orders INITIALLY DEFERRED
+                    FOR EACH ROW EXECUTE FUNCTION matches()""");
+        connect("orders", "lines");
+        connectors.close();
+        dql("INSERT INTO lines DOCUMENTS ({'_id': {'flight': 'f', 'id': 7}, 'ord': 1, 'price': 5})");
+        dql("INSERT INTO orders DOCUMENTS ({'_id': {'flight': 'f', 'id': 1}, 'total': 5})");
+        connectors = new Connectors(database, () -> allowed);
+        awaitConfirmation();
+
+        assertThat(dql("SELECT * FROM connector_rejections")).isEmpty();
+        assertThat(sql("SELECT total FROM orders")).containsExactly("5");
+    }
+
+    @Test
+    void a_field_reaches_a_column_that_was_allowed_just_before() throws Exception {
         sql(STOCK + "INSERT INTO stock VALUES (1)");
         connect("stock");
         dql("UPDATE stock SET extra = 1");
         awaitConfirmation();
         sql("ALTER TABLE stock ADD tax int");
+        allow("stock.tax");
         dql("UPDATE stock SET extra = 2, tax = 7");
         awaitConfirmation();
 
@@ -429,12 +454,15 @@ class ConnectorTest extends ConnectorFixture {
             dql("UPDATE lines SET tax = 1000 WHERE _id.n = 100");
             awaitConfirmation();
             sql("ALTER TABLE lines ADD tax int DEFAULT 7");
+            allow("lines.tax");
             for (int n = 1; n <= 50; n++) {
                 sql("UPDATE lines SET tax = 8, v = 2 WHERE n = " + n);
             }
-            awaitDocuments("SELECT sum(v) AS v, sum(tax) AS tax FROM lines", "{'v':300,'tax':3486}");
-            assertThat(progress().rejections()).isZero();
+            awaitDocuments("SELECT sum(v) AS v, sum(tax) AS tax FROM lines", "{'v':300,'tax':1500}");
+            awaitDocuments(
+                    "SELECT `values` FROM connector_rejections", "{'values':{'tax':1000}}", "{'values':{'tax':1000}}");
 
+            assertThat(connectors.unapplied("shop").retry(null).retried()).isEqualTo(2);
             waiting().untilValue(() -> sql("SELECT sum(tax) FROM lines"), List.of("3486")::equals);
 
             sql("TRUNCATE south");

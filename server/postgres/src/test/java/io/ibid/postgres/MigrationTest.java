@@ -161,6 +161,53 @@ class MigrationTest extends ConnectorFixture {
     }
 
     @Test
+    void the_writes_that_a_restored_table_lacks_are_listed() throws Exception {
+        restoreAfterWrites();
+
+        awaitDocuments("SELECT _id, note FROM t ORDER BY _id", "{'_id':1,'note':'a'}", "{'_id':2,'note':'b'}");
+        assertThat(dql("SELECT _id.id AS id, `values` FROM connector_rejections ORDER BY _id.id"))
+                .containsExactly(
+                        json("{'id':1,'values':{'note':'till'}}"),
+                        json("{'id':2,'values':{}}"),
+                        json("{'id':3,'values':{'n':7}}"));
+    }
+
+    @Test
+    @Tag("long")
+    void a_retry_repeats_the_writes_that_a_restored_table_lacks() throws Exception {
+        restoreAfterWrites();
+
+        assertThat(connectors.unapplied("shop").retry(null).retried()).isEqualTo(3);
+        awaitRows("SELECT concat(id, n, note) FROM t ORDER BY id", "15till", "37");
+    }
+
+    @Test
+    @Tag("long")
+    void a_row_of_a_restored_table_lists_a_write_also_if_the_stream_brings_it() throws Exception {
+        sql(TABLES + "CREATE TABLE dump AS TABLE t");
+        connect("t");
+        dql("UPDATE t SET note = 'till' WHERE _id = 1");
+        awaitConfirmation();
+        sql("""
+                DROP TABLE t; CREATE TABLE t (LIKE dump, PRIMARY KEY (id)); ALTER PUBLICATION ibid_shop ADD TABLE t;
+                INSERT INTO t TABLE dump""");
+
+        awaitDocuments("SELECT `values` FROM connector_rejections", "{'values':{'note':'till'}}");
+    }
+
+    private void restoreAfterWrites() throws Exception {
+        sql(TABLES + "CREATE TABLE dump AS TABLE t");
+        connect("t");
+        dql("UPDATE t SET note = 'till' WHERE _id = 1");
+        dql("DELETE FROM t WHERE _id = 2");
+        dql("INSERT INTO t DOCUMENTS ({'_id': 3, 'n': 7})");
+        awaitConfirmation();
+        sql("DROP TABLE t; ALTER TABLE dump RENAME TO t; ALTER TABLE t ADD PRIMARY KEY (id)");
+        awaitDocuments("SELECT count(*) AS n FROM connector_rejections", "{'n':3}");
+        awaitState(Connector.State.STREAMING);
+    }
+
+    @Test
     void a_table_that_is_gone_needs_no_operator_and_its_replacement_is_followed() throws Exception {
         sql(TABLES);
         connect("t", "other");

@@ -15,7 +15,8 @@ class MoneyTest extends ConnectorFixture {
                 .containsExactly(json("{'_id':2}"), json("{'_id':1}"));
         assertThat(dql("SELECT SUM(balance) AS s FROM accounts WHERE _id < 3")).containsExactly(json("{'s':19.5}"));
 
-        dql("UPDATE accounts SET balance = balance + 5, rate = rate + 0.2");
+        dql("UPDATE accounts SET balance = balance + 5, rate = rate + 0.2 WHERE _id < 3");
+        dql("UPDATE accounts UNSET balance WHERE _id = 3");
         awaitConfirmation();
 
         assertThat(sql("SELECT balance FROM accounts ORDER BY id"))

@@ -1,6 +1,7 @@
 package io.ibid.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -29,6 +30,7 @@ class NewColumnsTest extends ConnectorFixture {
         awaitConfirmation();
         sql(
                 "ALTER TABLE t ADD token text, ADD \"payNew\" text DEFAULT 'classified', ADD m int; UPDATE t SET m = 3, token = pay");
+        allow("t.m");
         awaitDocuments("SELECT m, token, payNew FROM t ORDER BY _id", "{'m':3}", "{'m':3,'token':'early'}");
         assertThat(shown("newColumns")).contains("heldBack", "--allow-column t.token", "payNew");
 
@@ -39,7 +41,7 @@ class NewColumnsTest extends ConnectorFixture {
         awaitDocuments("SELECT token FROM t WHERE _id = 1", "{}");
         assertThat(connectors.unapplied("shop").retry(null).skipped()).isOne();
 
-        update("{'omit':['pay','payNew'],'allow':'token'}");
+        update("{'omit':['pay','payNew'],'allow':['m','token']}");
         awaitDocuments("SELECT token FROM t ORDER BY _id", "{'token':'classified'}", "{'token':'early'}");
         waiting().untilValue(() -> sql("SELECT token FROM t WHERE id = 2"), List.of("early")::equals);
         assertThat(shown("newColumns")).isEmpty();
@@ -49,6 +51,7 @@ class NewColumnsTest extends ConnectorFixture {
     void a_secret_stays_hidden_if_its_column_swaps_names_with_another_and_back() throws Exception {
         connectWith(OMIT);
         sql("ALTER TABLE t ADD note text; UPDATE t SET note = 'open'");
+        allow("t.note");
         awaitDocuments("SELECT note FROM t", "{'note':'open'}");
         awaitConfirmation();
         awaitState(Connector.State.STREAMING);
@@ -91,6 +94,7 @@ class NewColumnsTest extends ConnectorFixture {
     void a_column_that_takes_an_omitted_name_leaves_documents_and_rejections() throws Exception {
         connectWith(OMIT);
         sql("ALTER TABLE t ADD x text; UPDATE t SET x = pay");
+        allow("t.x");
         awaitDocuments("SELECT x FROM t", "{'x':'classified'}");
         dql("UPDATE t SET n = -1");
         awaitDocuments("SELECT document FROM connector_rejections", "{'document':{'n':-1,'x':'classified'}}");
@@ -102,17 +106,37 @@ class NewColumnsTest extends ConnectorFixture {
     }
 
     @Test
-    @Tag("long")
-    void a_table_without_options_syncs_a_new_secret_and_reports_it() throws Exception {
+    void a_table_without_options_holds_back_a_column_with_a_harmless_name() throws Exception {
         connectWith("{}");
-        sql("ALTER TABLE t ADD token text DEFAULT 'x'; ALTER TABLE t RENAME pay TO wage");
-        awaitDocuments("SELECT token FROM t", "{'token':'x'}");
-        assertThat(shown("newColumns")).contains("\"syncs\"", "--omit-column t.token");
+        sql("ALTER TABLE t ADD bonus text DEFAULT 'x'; UPDATE t SET n = 2");
+        awaitDocuments("SELECT n, bonus FROM t", "{'n':2}");
+        assertThat(shown("newColumns")).contains("heldBack", "--allow-column t.bonus");
+    }
 
-        update("{'omit':['token','wage']}");
+    @Test
+    void the_log_does_not_reveal_a_column_that_came_and_went() throws Exception {
+        connectWith("{}");
+        connectors.close();
+        sql("ALTER TABLE t ADD brief text; UPDATE t SET brief = 'classified', n = 2");
+        sql("ALTER TABLE t DROP brief");
+        connectors = new Connectors(database, () -> allowed);
+        awaitDocuments("SELECT n, brief FROM t", "{'n':2}");
+    }
 
-        awaitDocuments("SELECT * FROM t", PLAIN);
-        assertThat(shown("newColumns")).isEmpty();
+    @Test
+    void a_creation_refuses_an_undecided_secret() throws Exception {
+        sql("CREATE TABLE users (id int PRIMARY KEY, name text, password_hash text)");
+        assertThatThrownBy(() -> create("users"))
+                .hasMessageContainingAll("--omit-column users.password_hash", "--allow-column users.password_hash");
+        assertThat(connectors.list()).isEmpty();
+    }
+
+    @Test
+    void an_update_refuses_options_that_forget_a_secret() throws Exception {
+        connectWith(OMIT);
+        sql("ALTER TABLE t RENAME pay TO password");
+        awaitShown("tableOptions", "password");
+        assertThatThrownBy(() -> update("{}")).hasMessageContaining("looks like a secret");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.ibid.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.value.Value;
 import io.ibid.postgres.session.ConnectorSession;
@@ -64,7 +65,7 @@ class OperationalFaultsTest extends ConnectorFixture {
 
     /** powersync-ja/powersync-service 387. */
     @Test
-    void an_invalidated_slot_halts_the_connector() throws Exception {
+    void an_invalidated_slot_is_replaced() throws Exception {
         stop();
         postgres.sql("postgres", "ALTER SYSTEM SET max_slot_wal_keep_size = 1; SELECT pg_reload_conf()");
         waiting()
@@ -73,7 +74,66 @@ class OperationalFaultsTest extends ConnectorFixture {
                                 .contains("lost"));
         postgres.sql("postgres", "ALTER SYSTEM RESET max_slot_wal_keep_size; SELECT pg_reload_conf()");
         start();
+        awaitDocuments("SELECT * FROM t", "{'_id':1,'n':2}");
+        awaitState(Connector.State.STREAMING);
+    }
+
+    @Test
+    void a_dropped_slot_is_replaced_and_pending_writes_arrive() throws Exception {
+        stop();
+        sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots; UPDATE t SET n = 2");
+        dql("INSERT INTO t DOCUMENTS ({'_id':2,'n':5})");
+        start();
+        awaitRows("SELECT sum(n) FROM t", "7");
+        awaitDocuments("SELECT sum(n) AS n FROM t", "{'n':7}");
+    }
+
+    @Test
+    void a_slot_that_is_gone_with_the_last_heartbeats_halts_the_connector() throws Exception {
+        sql("UPDATE t SET n = 2");
+        awaitDocuments("SELECT n FROM t", "{'n':2}");
+        stop();
+        sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
+        sql("UPDATE ibid.positions SET seen_at = seen_at - interval '1 hour'");
+        start();
         resyncAfterHalt();
+    }
+
+    @Test
+    void a_creation_needs_a_limit_of_the_wal_or_the_operators_consent() throws Exception {
+        connectors.delete("shop", false);
+        Value.Struct request = at(postgres, "{'name':'shop','tables':['t'],'keep':'postgres'}");
+        try {
+            postgres.sql("postgres", "ALTER SYSTEM SET max_slot_wal_keep_size = -1; SELECT pg_reload_conf()");
+            awaitRows("SHOW max_slot_wal_keep_size", "-1");
+            assertThatThrownBy(() -> connectors.create(request, Role.ADMIN))
+                    .hasMessageContaining("max_slot_wal_keep_size is unlimited");
+            connectors.create(request.with("unlimitedWal", Value.TRUE), Role.ADMIN);
+            awaitState(Connector.State.STREAMING);
+        } finally {
+            postgres.sql("postgres", "ALTER SYSTEM RESET max_slot_wal_keep_size; SELECT pg_reload_conf()");
+        }
+    }
+
+    @Test
+    void a_deletion_refuses_unconfirmed_writes_and_lists_them_if_it_is_forced() throws Exception {
+        sql("ALTER TABLE t ADD FOREIGN KEY (n) REFERENCES t");
+        dql("INSERT INTO t DOCUMENTS ({'_id':2,'n':9})");
+        awaitDocuments("SELECT state FROM connector_rejections", "{'state':'waiting'}");
+        assertThatThrownBy(() -> connectors.delete("shop", false)).hasMessageContaining("has not confirmed");
+        stop();
+        dql("UPDATE t SET n = 2 WHERE _id = 1");
+
+        try (Connectors idle =
+                new Connectors(database, () -> allowed, () -> new PostgresConnectorType(new NoSteps()))) {
+            idle.delete("shop", true);
+        }
+        start();
+
+        assertThat(dql("SELECT state, sqlState, `values`.n AS n FROM connector_rejections ORDER BY _id.id"))
+                .containsExactly(
+                        json("{'state':'rejected','sqlState':'IB008','n':2}"),
+                        json("{'state':'rejected','sqlState':'IB008','n':9}"));
     }
 
     /** electric-sql/electric 1703. The new table numbers its columns as a restored dump does. */
@@ -103,6 +163,27 @@ class OperationalFaultsTest extends ConnectorFixture {
         awaitDocuments("SELECT sum(n) AS n FROM t", "{'n':7}");
     }
 
+    @Test
+    void the_stream_stays_closed_while_it_could_be_a_synchronous_standby() throws Exception {
+        try {
+            setStandbys("*");
+            awaitState(Connector.State.FAILING);
+            assertThat(progress().problem().error()).contains("synchronous_standby_names");
+            awaitRows("SELECT count(*) FROM pg_stat_replication", "0");
+            assertThatThrownBy(() -> connectors.update("shop", json("{'tables':['t']}"), Role.ADMIN))
+                    .hasMessageContaining("list your standbys by name");
+        } finally {
+            setStandbys("");
+        }
+        sql("UPDATE t SET n = 2");
+        awaitDocuments("SELECT n FROM t", "{'n':2}");
+    }
+
+    private void setStandbys(String names) throws Exception {
+        sql("ALTER SYSTEM SET synchronous_standby_names = '" + names + "'");
+        sql("SELECT pg_reload_conf()");
+    }
+
     /** electric-sql/electric 3810. */
     @Test
     void a_publication_without_truncate_fails_until_the_setup_has_run() throws Exception {
@@ -118,6 +199,7 @@ class OperationalFaultsTest extends ConnectorFixture {
     void an_added_column_has_its_first_default_and_reveals_no_omitted_one() throws Exception {
         sql(
                 "ALTER TABLE t ADD m int NULL DEFAULT 1; ALTER TABLE t ALTER m SET DEFAULT 2; ALTER TABLE t ALTER pay TYPE varchar(20)");
+        allow("t.m");
         awaitDocuments("SELECT * FROM t", "{'_id':1,'n':1,'m':1}");
     }
 
@@ -142,6 +224,7 @@ class OperationalFaultsTest extends ConnectorFixture {
     void an_unchanged_large_value_survives_two_changes_of_its_key() throws Exception {
         sql(
                 "ALTER TABLE t REPLICA IDENTITY DEFAULT, ADD body text; ALTER TABLE t ALTER body SET STORAGE EXTERNAL; UPDATE t SET body = repeat('x', 9000)");
+        allow("t.body");
         awaitDocuments("SELECT char_length(body) AS size FROM t", "{'size':9000}");
         awaitState(Connector.State.STREAMING);
         sql("UPDATE t SET id = 2; UPDATE t SET id = 3");

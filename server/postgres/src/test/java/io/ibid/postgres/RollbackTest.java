@@ -468,6 +468,7 @@ class RollbackTest extends BacklogFixture {
     void keeping_ibid_follows_a_migration_that_the_documents_lack() throws Exception {
         write("UPDATE stock SET note = 'till' WHERE _id = 2");
         sql("ALTER TABLE stock RENAME note TO remark; ALTER TABLE stock ADD size int DEFAULT 7");
+        allow("stock.size");
         resync(Connector.Keep.IBID);
 
         assertThat(rows("stock")).containsExactly("(1,100,old,7)", "(2,100,till,7)", "(3,100,old,7)");
@@ -680,7 +681,7 @@ class RollbackTest extends BacklogFixture {
     @Tag("long")
     void a_large_rejection_outlasts_a_restore_without_a_column_that_is_omitted_since() throws Exception {
         sql("ALTER TABLE stock ADD extra text");
-        step(ConnectorTask.Kind.WATCH);
+        allow("stock.extra");
         restart();
         settle();
         backUp(true);

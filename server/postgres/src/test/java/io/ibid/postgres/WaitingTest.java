@@ -312,7 +312,7 @@ class WaitingTest extends ConnectorFixture {
             assertThat(sql("SELECT count(*) FROM stock")).containsExactly("21");
             assertThat(hasEntries()).isTrue();
 
-            connectors.delete("shop", false);
+            connectors.delete("shop", true);
             assertThat(hasEntries()).isFalse();
         }
     }

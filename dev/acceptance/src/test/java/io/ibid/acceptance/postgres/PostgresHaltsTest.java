@@ -62,10 +62,12 @@ class PostgresHaltsTest {
     }
 
     @Test
-    void after_a_lost_slot_postgres_can_win() {
+    void a_lost_slot_needs_no_operator() {
         connect();
-        loseSlot();
-        resync("slot", "postgres");
+        writeOnBothSidesOfACutLink();
+        dropSlot();
+        shop.link.reconnect();
+        shop.settle();
 
         assertThat(shop.sql("SELECT id, state FROM orders WHERE id < 'd' ORDER BY id"))
                 .containsExactly("a|paid", "b|open");
@@ -77,8 +79,9 @@ class PostgresHaltsTest {
     @Test
     void after_a_lost_slot_ibid_can_win() {
         connect();
-        loseSlot();
-        resync("slot", "ibid");
+        writeOnBothSidesOfACutLink();
+        dropSlot();
+        resyncAndReconnect("ibid");
 
         assertThat(shop.sql("TABLE orders ORDER BY id"))
                 .containsExactly("a|open|", "b|open|window", "c|open|", "d|new|");
@@ -87,7 +90,7 @@ class PostgresHaltsTest {
     }
 
     @Test
-    void a_slot_that_postgres_has_given_up_in_a_long_outage_halts() {
+    void a_slot_that_postgres_has_given_up_in_a_long_outage_is_replaced() {
         connect();
         writeOnBothSidesOfACutLink();
         shop.sql("ALTER SYSTEM SET max_slot_wal_keep_size = '1MB'; SELECT pg_reload_conf(); CREATE TABLE filler ()");
@@ -102,7 +105,7 @@ class PostgresHaltsTest {
             shop.sql("ALTER SYSTEM RESET max_slot_wal_keep_size; SELECT pg_reload_conf()");
         }
         shop.link.reconnect();
-        resync("slot", "postgres");
+        shop.settle();
 
         assertThat(shop.sql("SELECT state FROM orders WHERE id = 'a'")).containsExactly("paid");
         assertKeptOrListed("orders", "b", "window");
@@ -138,11 +141,12 @@ class PostgresHaltsTest {
     }
 
     @Test
-    void a_truncate_during_a_halt_can_be_undone() {
+    void a_truncate_during_an_outage_can_be_undone() {
         connect();
-        halt();
+        cutLink();
+        dropSlot();
         shop.sql("TRUNCATE orders, stock");
-        resync("slot", "ibid");
+        resyncAndReconnect("ibid");
 
         assertThat(shop.sql("SELECT id FROM orders ORDER BY id; SELECT shelf FROM stock"))
                 .containsExactly("a", "b", "c", "10");
@@ -179,9 +183,10 @@ class PostgresHaltsTest {
     }
 
     @Test
-    void an_added_column_needs_nothing() {
+    void an_added_column_syncs_once_it_is_allowed() {
         connect();
         shop.sql("ALTER TABLE orders ADD seat text");
+        shop.administer("connectors", "update", shop.name, "--allow-column=orders.seat");
         till.execute("UPDATE orders SET seat = '12A' WHERE _id = 'b'");
         shop.settle();
         shop.sql("UPDATE orders SET seat = '3C' WHERE id = 'a'");
@@ -263,14 +268,15 @@ class PostgresHaltsTest {
         connect();
         String backup = folder.resolve("monday.backup").toString();
         shop.administer("backup", backup);
-        halt();
+        cutLink();
+        dropSlot();
         till.execute("UPDATE stock APPLY shelf INCREMENT BY -1");
         till.execute("UPDATE orders SET state = 'held' WHERE _id = 'a'");
         till.execute("DELETE FROM orders WHERE _id = 'c'");
         till.execute("INSERT INTO orders DOCUMENTS ({'_id': 'd', 'state': 'new'})");
         shop.awaitDelivery(till);
         shop.sql("UPDATE stock SET shelf = 49 WHERE id = 'chai'"); // the resync finds no difference in this row
-        resync("slot", "ibid");
+        resyncAndReconnect("ibid");
         shop.goOffline(till);
         servers.close();
         shop.sql(
@@ -369,8 +375,9 @@ class PostgresHaltsTest {
         shop.settle();
         shop.goOffline(till);
         shop.administer("dql", "EVICT FROM orders WHERE _id = 'd'");
-        halt();
-        resync("slot", "ibid");
+        cutLink();
+        dropSlot();
+        resyncAndReconnect("ibid");
 
         assertThat(shop.sql("SELECT state FROM orders WHERE id = 'd'")).containsExactly("new");
     }
@@ -399,8 +406,9 @@ class PostgresHaltsTest {
     void a_connector_without_a_ledger_keeps_working() {
         connect();
         shop.sql("DROP TABLE ibid.ledger");
-        halt();
-        resync("slot", "postgres");
+        cutLink();
+        dropSlot();
+        resyncAndReconnect("postgres");
 
         assertBothWaysWork();
     }
@@ -470,21 +478,15 @@ class PostgresHaltsTest {
         shop.awaitDelivery(till);
     }
 
-    private void loseSlot() {
-        writeOnBothSidesOfACutLink();
-        dropSlotAndReconnect();
+    private void resyncAndReconnect(String keep) {
+        shop.administer("connectors", "resync", shop.name, "--keep", keep);
+        shop.link.reconnect();
+        shop.settle();
     }
 
-    private void halt() {
-        cutLink();
-        dropSlotAndReconnect();
-        shop.awaitHalt();
-    }
-
-    private void dropSlotAndReconnect() {
+    private void dropSlot() {
         shop.sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
                 + " WHERE database = current_database()");
-        shop.link.reconnect();
     }
 
     /** Returns for each slot whether it is in use. */

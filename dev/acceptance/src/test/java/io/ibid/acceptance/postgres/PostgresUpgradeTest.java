@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Release 0.4.0 prints the setup and creates a connector, which this build continues. */
+/** An earlier release prints the setup and creates a connector, which this build continues. */
 @Tag("long")
 class PostgresUpgradeTest {
     private static final String SCHEMA = """
@@ -75,6 +75,36 @@ class PostgresUpgradeTest {
             assertRejectsAWrite(shop, till);
             assertAWriteWaitsForItsParent(shop, till);
             assertThat(shop.status().get("state")).isEqualTo(Value.of("streaming"));
+            assertThat(shop.status().get("copiedRows")).isEqualTo(Value.of(0));
+        }
+    }
+
+    @Test
+    void a_connector_of_0_6_0_keeps_its_columns_and_holds_back_later_ones() throws Exception {
+        classPath = ReleasedBuild.V0_6_0.classPath(folder);
+        Path data = folder.resolve("server");
+        try (LocalPostgres postgres = Shop.startPostgres();
+                Fixture servers = new Fixture();
+                Shop shop = new Shop(postgres, List.of("http://" + address))) {
+            shop.sql(SCHEMA + "ALTER TABLE visits ADD token text DEFAULT 'known';");
+            runReleaseUntilWritesArePending(shop, data);
+            shop.sql(
+                    "ALTER TABLE visits ADD remark text DEFAULT 'later'; UPDATE visits SET note = 'office' WHERE id = 101");
+            shop.link.reconnect();
+
+            shop.useServers(List.of(servers.server(data).start().serve()));
+            Member till = shop.addDevice();
+            till.subscribe("SELECT * FROM visits");
+            shop.settle();
+
+            assertThat(shop.sql("SELECT shelf FROM stock; SELECT note FROM visits WHERE id = 1"))
+                    .containsExactly("8", "pending");
+            shop.awaitDocument(
+                    till,
+                    "SELECT note, token, remark FROM visits WHERE _id = 101",
+                    "{\"note\":\"office\",\"token\":\"known\"}");
+            assertThat(shop.administer("connectors", "show", shop.name))
+                    .contains("visits.token syncs", "visits.remark is held back");
             assertThat(shop.status().get("copiedRows")).isEqualTo(Value.of(0));
         }
     }

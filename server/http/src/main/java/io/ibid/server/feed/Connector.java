@@ -81,6 +81,9 @@ public interface Connector {
      */
     void releaseSlot();
 
+    /** Lists the changes that are pending or wait as rejected, before a deletion. The connector must be stopped. */
+    void rejectUnconfirmed() throws InterruptedException;
+
     void start();
 
     /** Stops within seconds. The connector may be started again. */

@@ -119,8 +119,10 @@ final class ConnectorDiagnosis {
                     boolean syncs = report.text("state").equals("syncs");
                     return new Finding(
                             syncs ? Cause.SECRET_SYNCS : Cause.COLUMN_HELD_BACK,
-                            "The connector " + connector.name() + (syncs ? " syncs" : " holds back")
-                                    + " a new column that may hold a secret.",
+                            "The connector " + connector.name()
+                                    + (syncs
+                                            ? " syncs a column that looks like a secret."
+                                            : " holds back a column until you allow or omit it."),
                             null,
                             connector.name(),
                             null,

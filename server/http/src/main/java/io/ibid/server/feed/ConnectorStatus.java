@@ -2,7 +2,6 @@ package io.ibid.server.feed;
 
 import io.ibid.core.value.Value;
 import java.time.Instant;
-import java.util.List;
 
 /**
  * A connector as its operator sees it.
@@ -20,17 +19,11 @@ public record ConnectorStatus(
         long pendingEvents,
         long pendingBytes,
         double pushLagSeconds) {
-    /** The field of the settings that reports the columns which migrations have brought. It is missing if there are none. */
+    /** The field of the settings that reports the columns which need a decision. It is missing if there are none. */
     public static final String NEW_COLUMNS = "newColumns";
 
-    /** Returns what a deletion of the connector in this state leaves unfinished. */
-    List<String> deletionWarnings() {
-        long unsent = pendingEvents + waiting.writes();
-        if (unsent == 0) {
-            return List.of();
-        }
-        return List.of("PostgreSQL has not confirmed " + unsent + " of the changes of the connector " + name
-                + ", and they stay in the documents. To send them, create the connector again with --keep ibid,"
-                + " which overwrites every row that differs from its document");
+    /** Returns the number of changes that are pending or wait. */
+    long unconfirmed() {
+        return pendingEvents + waiting.writes();
     }
 }

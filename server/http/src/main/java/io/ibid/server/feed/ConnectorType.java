@@ -5,6 +5,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.server.http.Fields;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Creates {@link Connector}s. The module {@code ibid-postgres} provides the only type. Thread-safe. */
@@ -28,9 +29,11 @@ public interface ConnectorType extends DestinationType {
      *
      * @param before null for a new connector
      * @param keep null unless the user has chosen the side that wins if both have data
+     * @return adds to a configuration the columns that the check has seen in the new tables. Later ones do not sync unasked
      * @throws io.ibid.core.error.IbidException {@code validation/invalid}, with the cause and its remedy
      */
-    void check(@Nullable Fields before, Fields configuration, Connector.@Nullable Keep keep, OpenDatabase database);
+    UnaryOperator<Value.Struct> check(
+            @Nullable Fields before, Fields configuration, Connector.@Nullable Keep keep, OpenDatabase database);
 
     /** Contacts the other database, and returns what may go wrong although the check has passed. */
     List<String> warnings(Fields configuration);

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,9 @@ public final class Connectors implements AutoCloseable {
 
     /** How long the closing of a dropped database waits for PostgreSQL. */
     private static final Duration RELEASE_WAIT = Duration.ofSeconds(3);
+
+    private static final Duration CONFIRMATION_WAIT = Duration.ofSeconds(2);
+    private static final Duration CONFIRMATION_POLL = Duration.ofMillis(20);
 
     private record Running(String name, int feed, ConnectorType type, Connector connector) {}
 
@@ -187,8 +191,9 @@ public final class Connectors implements AutoCloseable {
                         .rejection();
             }
             requireUnused(name, collections);
-            type.check(null, new Fields(configured), keep, database);
-            Running running = open(name, database.feeds().create(definition, false), type);
+            Value.Struct checked =
+                    type.check(null, new Fields(configured), keep, database).apply(definition.sink());
+            Running running = open(name, database.feeds().create(definition.withSink(checked), false), type);
             try {
                 if (keep == null) {
                     running.connector.requestFirstCopy();
@@ -233,8 +238,12 @@ public final class Connectors implements AutoCloseable {
             requireUnused(name, running.type.collections(changed));
             Fields before =
                     new Fields(SinkSecrets.plain(definition(name, running.feed).sink()));
-            running.type.check(before, changed, Connector.Keep.of(new Fields(request)), database);
-            return whileStopped(running, () -> database.feeds().update(running.feed, updated(running, request, role)));
+            UnaryOperator<Value.Struct> recording =
+                    running.type.check(before, changed, Connector.Keep.of(new Fields(request)), database);
+            return whileStopped(running, () -> {
+                FeedDefinition next = updated(running, request, role);
+                database.feeds().update(running.feed, next.withSink(recording.apply(next.sink())));
+            });
         });
     }
 
@@ -275,15 +284,22 @@ public final class Connectors implements AutoCloseable {
     /**
      * Deletes a connector and its replication slot, and returns its last status. Rows and documents stay.
      *
-     * @param force whether to delete the connector even if the slot cannot be dropped
+     * @param force whether to delete the connector even if the slot cannot be dropped, and to list its unconfirmed changes as rejected
      */
     public ConnectorStatus delete(String name, boolean force) throws InterruptedException {
         return change(() -> {
             Running running = get(name);
-            ConnectorStatus last = status(running);
+            if (!force) {
+                awaitConfirmation(running);
+            }
             stop(running);
+            ConnectorStatus last = status(running);
             try {
+                if (!force) {
+                    requireConfirmed(last);
+                }
                 releaseSlot(running, force);
+                running.connector.rejectUnconfirmed();
                 byName.remove(name);
                 database.feeds().delete(running.feed);
             } catch (RuntimeException | InterruptedException e) {
@@ -291,11 +307,25 @@ public final class Connectors implements AutoCloseable {
                 throw e;
             }
             listeners.forEach(Runnable::run);
-            last.deletionWarnings()
-                    .forEach(warning ->
-                            LOG.warn("A connector of database {} is deleted: {}", database.databaseId(), warning));
             return last;
         });
+    }
+
+    /** Gives the changes in flight a moment, so that only a connector that is stuck or busy refuses its deletion. */
+    private void awaitConfirmation(Running running) throws InterruptedException {
+        long deadlineNs = System.nanoTime() + CONFIRMATION_WAIT.toNanos();
+        while (status(running).pendingEvents() > 0 && deadlineNs - System.nanoTime() > 0) {
+            Thread.sleep(CONFIRMATION_POLL);
+        }
+        requireConfirmed(status(running));
+    }
+
+    private static void requireConfirmed(ConnectorStatus status) {
+        if (status.unconfirmed() > 0) {
+            throw Fields.invalid(
+                    "PostgreSQL has not confirmed " + status.unconfirmed() + " of its changes. Wait until"
+                            + " `ibid connectors show` has none that are pending or wait, or list them as rejected with --force");
+        }
     }
 
     private void releaseSlot(Running running, boolean force) {

@@ -101,7 +101,7 @@ public final class ConnectorsHandler {
                 exchange,
                 "connector.delete",
                 definition(last).put("force", Value.of(force)).build());
-        exchange.sendJson(200, describe(last).with("warnings", texts(last.deletionWarnings())));
+        exchange.sendJson(200, describe(last));
     }
 
     private static boolean isForced(Exchange exchange) {

@@ -963,11 +963,11 @@ paths:
       tags: [connectors]
       summary: Delete a connector and its replication slot
       x-manual: operations/postgres.md
-      description: Rows and documents stay. Changes that wait for PostgreSQL never reach it.
+      description: Rows and documents stay. PostgreSQL must have confirmed all changes.
       x-role: admin
       parameters:
         - *connectorInPath
-        - {name: force, in: query, description: Delete it even if the slot cannot be dropped., schema: {type: boolean, default: false}}
+        - {name: force, in: query, description: List unconfirmed changes as rejected and leave a slot that cannot be dropped., schema: {type: boolean, default: false}}
       responses:
         '200': {description: The connector as it was., content: *connector}
         '404': {$ref: '#/components/responses/NotFound'}
@@ -1908,7 +1908,9 @@ components:
       type: object
       required: [name, postgres]
       additionalProperties: false
-      properties: *connectorConnection
+      properties:
+        <<: *connectorConnection
+        unlimitedWal: {type: boolean, description: Accept a PostgreSQL without `max_slot_wal_keep_size`.}
     Connector:
       type: object
       required: [name, postgres, tables, readOnly, counters, createdAt, state, error, remedy, failingSince, pendingEvents, pushLagSeconds, pullLagSeconds, rejections]
@@ -1939,7 +1941,7 @@ components:
         keyWarnings: {type: array, items: {type: string}, description: Keys of devices that a sequence may give out too. Absent if there are none.}
         newColumns:
           type: array
-          description: The columns that migrations have brought, if they do not sync or may hold secrets. Absent if there are none.
+          description: The new columns that do not sync, and the undecided ones that look like secrets. Absent if there are none.
           items:
             type: object
             required: [column, state, message, remedy]

@@ -29,6 +29,8 @@ public record WaitingWrite(
     public static final Refusal BEHIND = new Refusal("IB001", null, "an earlier write that it depends on waits", true);
     public static final Refusal PAUSED = new Refusal("IB002", null, "the table is paused", true);
     public static final Refusal REMOVED = new Refusal("IB003", null, "the connector no longer has the table");
+    public static final Refusal DELETED =
+            new Refusal("IB008", null, "the connector was deleted before PostgreSQL confirmed the write");
     public static final Refusal MISSING = new Refusal("IB006", null, "the table does not exist", true);
     public static final Refusal FULL = new Refusal("IB004", null, "the write had to wait, but too many wait already");
 
@@ -40,6 +42,8 @@ public record WaitingWrite(
             case "IB001", "IB004" -> "Remove the cause for which the earlier writes wait, and then retry this one.";
             case "IB002" -> "Retry the write when `ibid connectors show` no longer lists the table as paused.";
             case "IB003" -> "Add the table with `ibid connectors update`, if the write should still arrive.";
+            case "IB008" ->
+                "Check whether the row has the write. A new connector with --keep ibid sends the documents.";
             case "IB006" -> "Create the table again, or change the app so that it no longer writes to the collection.";
             default -> refusal.remedy();
         };

@@ -7,9 +7,11 @@ import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.postgres.change.RejectionListing;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.ConnectorTask;
 import io.ibid.postgres.session.HistoryCheck;
+import io.ibid.postgres.session.Positions;
 import io.ibid.postgres.session.Worker;
 import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.store.ConnectorStore;
@@ -38,9 +40,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Turns PostgreSQL's transactions into commits. One instance for each connection, confined to the pull's thread. */
 public final class Puller implements ConnectorTask {
+    private static final Logger LOG = LoggerFactory.getLogger(Puller.class);
+
     private final ConnectorSession session;
     private final ConnectorStore store;
     private final Worker worker;
@@ -92,6 +98,7 @@ public final class Puller implements ConnectorTask {
         try (Connection brief = worker.own(session.connect())) {
             session.ledger().open(brief);
             stored = followPublication(session, brief, stored);
+            stored = replaceLostSlot(session, brief, stored);
         }
         if (stored.copy() != null) {
             stored = Reconciler.copy(session, worker, stored);
@@ -101,6 +108,7 @@ public final class Puller implements ConnectorTask {
         session.reloadTables(sql);
         require(session, session.positions().checkHistory(sql, stored, session.ledger()));
         session.positions().takeOver(sql);
+        session.requireAsynchronous(sql);
         Connection replication = worker.own(session.settings().connectForReplication());
         // The worker aborts the connection, which ends the stream without waiting for PostgreSQL.
         ChangeStream stream = ChangeStream.open(
@@ -111,6 +119,7 @@ public final class Puller implements ConnectorTask {
             require(session, HistoryCheck.ofAnchor(anchor, stream.skipFirstBefore(stored.lsn())));
         }
         session.store().configuration().storeRolledBack(false);
+        session.store().configuration().storeTimeline(Positions.timeline(sql));
         session.onStreaming(stored);
         return new Puller(session, worker, sql, stream, stored);
     }
@@ -151,6 +160,29 @@ public final class Puller implements ConnectorTask {
         ConnectorCheckpoint planned = session.store().writer().commit(stored, stored.withCopy(due.withoutProgress()));
         configuration.storePublication(publication);
         return planned;
+    }
+
+    /** Plans a new slot if nothing else is lost. After a failover or a restore, the operator must choose a side. */
+    private static ConnectorCheckpoint replaceLostSlot(
+            ConnectorSession session, Connection sql, ConnectorCheckpoint stored)
+            throws SQLException, InterruptedException {
+        if (stored.copy() != null) {
+            return stored;
+        }
+        HistoryCheck.Continuity history = session.positions().checkHistory(sql, stored, session.ledger());
+        StoredConfiguration configuration = session.store().configuration();
+        WalMessage.Begin anchor = stored.pull().anchor();
+        boolean hasLostOnlySlot = history.isOfLostSlot()
+                && !configuration.isRolledBack()
+                && configuration.hasTimeline(Positions.timeline(sql))
+                && (anchor == null || session.positions().wasSeenAround(sql, anchor));
+        if (!hasLostOnlySlot) {
+            return stored;
+        }
+        LOG.warn("Reading all tables again for {}, because {}", session, history.describe(session.slot()));
+        session.suspendPush();
+        CopyPlan lossless = CopyPlan.of(CopyPlan.Kind.FIRST, List.of()).with(CopyPlan.Undelivered.NONE);
+        return session.store().writer().commit(stored, stored.withCopy(lossless));
     }
 
     /** Waits for a transaction, and stores it together with those that have arrived behind it. */
@@ -329,21 +361,32 @@ public final class Puller implements ConnectorTask {
         RowIds located = rowIds;
         PushSettlement settled = settlement;
         boolean hasEchoes = confirmed.isAfter(stored.confirmed());
+        Set<String> replaced = store.configuration().tables().replaced();
         stored = store.writer()
                 .commit(stored, stored.withPull(position).withConfirmed(confirmed), (head, documents) -> {
                     unconfirmed.catchUp(head);
-                    Predicate<PreparedUpdate> shortcut = update -> unconfirmed.hasNothingFor(head, update.key())
-                            && update.holdsIn(head)
-                            && documents.tryApply(update);
+                    Predicate<PreparedUpdate> shortcut =
+                            update -> !replaced.contains(update.key().collection())
+                                    && unconfirmed.hasNothingFor(head, update.key())
+                                    && update.holdsIn(head)
+                                    && documents.tryApply(update);
                     pulled.forEach(shortcut, (table, row) -> {
                         DocumentKey key = documents.keyOf(table, row);
                         if (key != null) {
                             Value.Struct wanted =
                                     withoutUnsent(table, row, unconfirmed.replay(head, table, key, row.fields()));
-                            documents.write(table, key, wanted);
                             boolean isEcho =
                                     hasEchoes && !foreignRows.contains(Map.entry(table.collection(), row.id()));
                             Value.Struct fields = row.fields();
+                            // The backfill has yet to compare the document, and this row would erase the evidence.
+                            RejectionListing loss = replaced.contains(table.collection()) && (isEcho || fields != null)
+                                    ? new ReplacementLosses(session, unconfirmed)
+                                            .find(head, table, key, wanted, settled.rejectedWritesOf(key))
+                                    : null;
+                            documents.write(table, key, wanted);
+                            if (loss != null) {
+                                documents.list(loss);
+                            }
                             if (!isEcho && wanted == null && fields != null) {
                                 documents.changeEntries((keys, image) -> overtakenIn(image, table, key, fields));
                             } else if (isEcho && wanted != null) {

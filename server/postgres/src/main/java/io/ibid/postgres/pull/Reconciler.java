@@ -170,7 +170,10 @@ final class Reconciler implements Copy.Documents {
     }
 
     private static boolean onlyCompares(@Nullable Reread due) {
-        return due != null && due.resetFields().isEmpty() && due.undelivered() == CopyPlan.Undelivered.NONE;
+        return due != null
+                && !due.isReplaced()
+                && due.resetFields().isEmpty()
+                && due.undelivered() == CopyPlan.Undelivered.NONE;
     }
 
     /** The copy replaces the backfills, except those that do more than compare. A paused table is compared when it resumes. */

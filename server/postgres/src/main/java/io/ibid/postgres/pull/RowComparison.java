@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,6 +91,7 @@ public final class RowComparison {
         ResyncLosses losses = listing.listsLosses() || listing.listsDeletions()
                 ? new ResyncLosses(session, ledgerSql, listing, table, rows, unconfirmed)
                 : null;
+        boolean isReplaced = due != null && due.isReplaced();
         Map<DocumentKey, RowImage> losingRows = new LinkedHashMap<>();
         AtomicLong eventBytes = new AtomicLong();
         ConnectorCheckpoint written = store.writer().commit(stored, next, (head, documents) -> {
@@ -99,7 +101,8 @@ public final class RowComparison {
             documents.changeRowIds(rowIds);
             for (RowImage row : rows) {
                 DocumentKey key = documents.keyOf(table, row);
-                ConnectorEvent event = key == null ? null : settle(head, documents, table, key, row, losses);
+                ConnectorEvent event =
+                        key == null ? null : settle(head, documents, table, key, row, losses, isReplaced);
                 if (event != null) {
                     losingRows.put(event.key(), row);
                     eventBytes.addAndGet(event.encode(plan().startedMs()).sizeBytes());
@@ -126,7 +129,8 @@ public final class RowComparison {
             Table table,
             DocumentKey key,
             RowImage row,
-            @Nullable ResyncLosses losses) {
+            @Nullable ResyncLosses losses,
+            boolean isReplaced) {
         Value.Struct expected = unconfirmed.replay(head, table, key, row.fields());
         boolean mayCollide = expected != null && mayCollide(head, table, key, row);
         boolean documentWins =
@@ -151,6 +155,9 @@ public final class RowComparison {
                                     : conflict.keepingIbid(() -> ResyncLosses.versionsBefore(dropped, head, key)),
                             List.of())
                     : settleUndelivered(head, record, conflict, losses);
+        }
+        if (isReplaced && loss == null && !documentWins && !awaitsRejection) {
+            loss = new ReplacementLosses(session, unconfirmed).find(head, table, key, expected, List.of());
         }
         Value.Struct winner = documentWins ? migrated(Objects.requireNonNull(head.record(key)), table, expected) : null;
         if (winner != null && !winner.equals(ConnectedDocuments.document(head, key))) {
@@ -194,14 +201,26 @@ public final class RowComparison {
         if (expected != null) {
             documents.unset(key, reread.resetFields());
         }
-        ConnectorEvent early = earlyValues(head, table, key, expected);
+        ConnectorEvent early = earlyValues(head, table, key, expected, ColumnValues::isNull);
+        ConnectorEvent lost = earlyValues(head, table, key, expected, inRow -> !ColumnValues.isNull(inRow));
         documents.write(table, key, early == null ? expected : early.after());
+        if (lost != null) {
+            documents.list(RejectionListing.ofResync(
+                    session.scheduler().nowMs(),
+                    table,
+                    lost,
+                    "the field has become a column, which has another value"));
+        }
         return early;
     }
 
-    /** Returns the event that gives added columns the values which devices have written before the migration, or null. */
+    /**
+     * Returns the event that gives added columns the values which devices have written before the migration, or null.
+     *
+     * @param isChosen tests the row's value. One that is not NULL may be newer, since the column was held back
+     */
     private @Nullable ConnectorEvent earlyValues(
-            Image head, Table table, DocumentKey key, Value.@Nullable Struct expected) {
+            Image head, Table table, DocumentKey key, Value.@Nullable Struct expected, Predicate<Value> isChosen) {
         Value.Struct document = reread.addedColumns().isEmpty() ? null : ConnectedDocuments.document(head, key);
         if (document == null || expected == null || table.isReadOnly()) {
             return null;
@@ -213,8 +232,7 @@ public final class RowComparison {
             if (column != null
                     && !column.isGenerated()
                     && !column.isReadOnly()
-                    // A value that the row has got while its column was held back is the newer one.
-                    && (!table.choice().asksFor(name) || ColumnValues.isNull(expected.get(name)))
+                    && isChosen.test(expected.get(name))
                     && !ColumnValues.isNull(own)
                     && !ColumnValues.areSame(own, expected.get(name))) {
                 wanted = wanted.with(name, own);
@@ -258,7 +276,7 @@ public final class RowComparison {
             Value.Struct expected = unconfirmed.replay(head, table, key, row.fields());
             ConnectorEvent event = plan().documentWins(table, row.fields() != null)
                     ? eventFor(head, table, key, expected)
-                    : earlyValues(head, table, key, expected);
+                    : earlyValues(head, table, key, expected, ColumnValues::isNull);
             if (event != null) {
                 events.add(event);
             }

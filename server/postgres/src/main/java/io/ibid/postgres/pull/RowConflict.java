@@ -71,6 +71,7 @@ record RowConflict(
                 "a resync has kept the values of PostgreSQL, which lacks this deletion, and may have changed the row since"),
         LOST_WITHOUT_ROW("a resync has kept the values of PostgreSQL, which lacks this update and its row"),
         UNVERIFIED("a resync has kept the values of PostgreSQL, and no ledger tells whether these are newer"),
+        REPLACED("another table has taken the name of this one, and lacks this write"),
         MAYBE_ROLLED_BACK(
                 "a resync has kept the values of Ibid; PostgreSQL had these after its rollback, and they may be outdated"),
         OVERWRITTEN_ROW("a resync has kept the values of Ibid, and has overwritten these in PostgreSQL");
@@ -126,6 +127,20 @@ record RowConflict(
             }
         }
         return unseen.isEmpty() ? lost : new Outcome(Reason.OVERTAKEN_UPDATE, Path.setAll(row, unseen), lost.after);
+    }
+
+    /** Like {@link #keepingPostgres}, for a table that has replaced the one to which the writes were delivered. */
+    Outcome keepingReplacement() {
+        if (document == null) {
+            return row != null && hasUndeliveredRoot() ? new Outcome(Reason.REPLACED, row, null) : Outcome.NONE;
+        }
+        Outcome lost = keepingPostgres(document);
+        if (lost.reason == Reason.NO_LOSS) {
+            return lost;
+        }
+        // The sequence may have given the key to another row, whose values no retry may replace.
+        boolean isSameRow = row != null && !(layout.hasSequenceKey && hasUndeliveredRoot());
+        return new Outcome(Reason.REPLACED, isSameRow ? row : lost.before, lost.after);
     }
 
     /** A retry replaces only the values that its write has seen, so it refuses a write from this document. */

@@ -47,10 +47,26 @@ final class Constraints {
             SELECT ARRAY[]::text[] FROM pg_class c JOIN parts ON part = c.oid
             WHERE relhasrules OR relrowsecurity OR EXISTS (SELECT FROM pg_trigger WHERE tgrelid = part AND NOT tgisinternal)""";
 
+    private static final String PARENT_KEYS = PARTS + """
+            SELECT DISTINCT coalesce(pg_partition_root(confrelid)::oid, confrelid),
+              ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = conrelid AND attnum = ANY (conkey)
+                ORDER BY array_position(conkey, attnum)),
+              ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = confrelid AND attnum = ANY (confkey)
+                ORDER BY array_position(confkey, attnum))
+            FROM pg_constraint JOIN parts ON part = conrelid WHERE contype = 'f' ORDER BY 1, 2, 3""";
+
+    /**
+     * A foreign key, which may have columns of {@code _id} on either side.
+     *
+     * @param parent the oid of the referenced table
+     */
+    record ParentKey(long parent, List<String> childColumns, List<String> parentColumns) {}
+
     private record Query(String text, Table table) {}
 
     private final Connection sql;
     private final Map<Query, List<List<Column>>> results = new HashMap<>();
+    private final Map<Table, List<ParentKey>> parentKeys = new HashMap<>();
 
     Constraints(Connection sql) {
         this.sql = sql;
@@ -59,6 +75,21 @@ final class Constraints {
     /** Returns the fields of each unique index, without the columns of {@code _id}. */
     List<List<Column>> uniqueKeys(Table table) throws SQLException {
         return read(UNIQUE_KEYS, table);
+    }
+
+    List<ParentKey> parentKeys(Table child) throws SQLException {
+        List<ParentKey> keys = parentKeys.get(child);
+        if (keys == null) {
+            keys = Sql.query(
+                    sql,
+                    PARENT_KEYS,
+                    row -> new ParentKey(
+                            row.getLong(1), List.of((String[]) row.getArray(2).getArray()), List.of((String[])
+                                    row.getArray(3).getArray())),
+                    child.oid());
+            parentKeys.put(child, keys);
+        }
+        return keys;
     }
 
     /** Whether deleting a row of this table may delete or change other rows. */

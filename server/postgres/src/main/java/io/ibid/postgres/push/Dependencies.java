@@ -1,5 +1,6 @@
 package io.ibid.postgres.push;
 
+import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.change.ColumnValues;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class Dependencies {
     private record UniqueValue(List<Column> key, List<Value> values) {}
 
+    private record ParentValue(Constraints.ParentKey key, List<Value> values) {}
+
     private record Visit(RowWrite step, Iterator<RowWrite> needs) {}
 
     private final Map<RowWrite, List<RowWrite>> needs = new HashMap<>();
@@ -43,7 +46,7 @@ final class Dependencies {
             throws SQLException {
         steps.forEach(step -> needs.put(step, new ArrayList<>()));
         addDocumentOrder(steps);
-        addParents(steps, failures);
+        addParents(steps, failures, constraints);
         addHolders(steps, failures, constraints);
         if (!steps.isEmpty()) {
             sort(steps);
@@ -64,11 +67,9 @@ final class Dependencies {
     static Set<Value> references(RowWrite step) {
         Set<Value> values =
                 new LinkedHashSet<>(ColumnValues.partsOf(step.key().id().value()));
-        Value.Struct document = step.isDeletion()
-                ? step.change().withPresentNames().event().before()
-                : step.change().withPresentNames().event().after();
+        Value.Struct document = documentOf(step);
         for (Column column : step.table().columns()) {
-            values.add(Objects.requireNonNull(document).get(column.name()));
+            values.add(document.get(column.name()));
         }
         return values;
     }
@@ -89,27 +90,64 @@ final class Dependencies {
         }
     }
 
-    private void addParents(List<RowWrite> steps, Map<RowWrite, AttemptFailure> failures) {
-        Map<Value, List<RowWrite>> byId = new HashMap<>();
-        for (RowWrite step : steps) {
-            if (step.isInsert() || step.isDeletion()) {
-                byId.computeIfAbsent(step.key().id().value(), any -> new ArrayList<>())
-                        .add(step);
-            }
-        }
+    /** An inserted parent precedes its children, and a deleted one follows them. */
+    private void addParents(List<RowWrite> steps, Map<RowWrite, AttemptFailure> failures, Constraints constraints)
+            throws SQLException {
+        Map<ParentValue, List<RowWrite>> children = new HashMap<>();
+        Set<Constraints.ParentKey> keys = new LinkedHashSet<>();
         for (RowWrite child : steps) {
-            AttemptFailure failure = failures.get(child);
-            boolean lacksParent =
-                    failure != null && failure.is("23503") && failure.kind() != AttemptFailure.Kind.DEFERRED;
-            for (Value value : lacksParent || child.isDeletion() ? references(child) : Set.<Value>of()) {
-                for (RowWrite parent : byId.getOrDefault(value, List.of())) {
-                    if (parent.key().equals(child.key()) || parent.isDeletion() != child.isDeletion()) {
-                        continue;
-                    }
-                    needsOf(child.isDeletion() ? parent : child).add(child.isDeletion() ? child : parent);
+            if (child.isDeletion() || lacksParent(failures.get(child))) {
+                for (Constraints.ParentKey key : constraints.parentKeys(child.table())) {
+                    keys.add(key);
+                    children.computeIfAbsent(
+                                    new ParentValue(key, valuesOf(child, key.childColumns())), any -> new ArrayList<>())
+                            .add(child);
                 }
             }
         }
+        for (RowWrite parent : steps) {
+            for (Constraints.ParentKey key : keys) {
+                if (key.parent() == parent.table().oid() && (parent.isInsert() || parent.isDeletion())) {
+                    List<Value> values = valuesOf(parent, key.parentColumns());
+                    if (values.stream().noneMatch(ColumnValues::isNull)) {
+                        addChildren(parent, children.getOrDefault(new ParentValue(key, values), List.of()));
+                    }
+                }
+            }
+        }
+    }
+
+    private static boolean lacksParent(@Nullable AttemptFailure failure) {
+        return failure != null && failure.is("23503") && failure.kind() != AttemptFailure.Kind.DEFERRED;
+    }
+
+    private void addChildren(RowWrite parent, List<RowWrite> children) {
+        for (RowWrite child : children) {
+            if (!parent.key().equals(child.key()) && parent.isDeletion() == child.isDeletion()) {
+                needsOf(child.isDeletion() ? parent : child).add(child.isDeletion() ? child : parent);
+            }
+        }
+    }
+
+    /** Returns what a step's row has in these columns. A value that the step lacks is missing. */
+    private static List<Value> valuesOf(RowWrite step, List<String> columns) {
+        List<Column> key = step.table().key();
+        Value id = step.key().id().value();
+        Value.Struct document = documentOf(step);
+        List<Value> values = new ArrayList<>();
+        for (String name : columns) {
+            if (key.stream().noneMatch(column -> column.name().equals(name))) {
+                values.add(document.get(name));
+            } else {
+                values.add(key.size() > 1 && id instanceof Value.Struct members ? members.get(name) : id);
+            }
+        }
+        return values;
+    }
+
+    private static Value.Struct documentOf(RowWrite step) {
+        ConnectorEvent event = step.change().withPresentNames().event();
+        return Objects.requireNonNull(step.isDeletion() ? event.before() : event.after());
     }
 
     private void addHolders(List<RowWrite> steps, Map<RowWrite, AttemptFailure> failures, Constraints constraints)

@@ -35,9 +35,10 @@ public final class CatalogWatch implements ConnectorTask {
         session.requireAllowed();
         Map<String, Table> current;
         try {
+            session.requireAsynchronous(sql);
             current = session.reloadTables(sql);
-        } catch (PublicationOutage outage) {
-            session.restartPull(); // from version 18 on, the stream only falls silent
+        } catch (StreamOutage outage) {
+            session.restartPull(); // the stream itself need not notice an outage
             throw outage;
         }
         session.followed().publishReplacements(sql, declined);

@@ -6,6 +6,7 @@ import io.ibid.postgres.store.ConnectorStore;
 import io.ibid.postgres.store.StoredConfiguration;
 import io.ibid.postgres.table.ConnectorSettings;
 import io.ibid.postgres.table.Halt;
+import io.ibid.postgres.table.SynchronousStandbys;
 import io.ibid.postgres.table.Table;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.http.Fields;
@@ -111,6 +112,14 @@ public final class ConnectorSession {
     public Connection connect() throws SQLException {
         requireAllowed();
         return settings.connect();
+    }
+
+    /** Throws while PostgreSQL would wait for the stream at each commit. The setting may change at any time. */
+    public void requireAsynchronous(Connection sql) throws SQLException {
+        if (SynchronousStandbys.includeConnector(sql)) {
+            throw new StreamOutage(
+                    SynchronousStandbys.CAUSE, "The stream stays closed until you " + SynchronousStandbys.REMEDY + ".");
+        }
     }
 
     public FollowedTables followed() {

@@ -87,10 +87,10 @@ public final class FollowedTables implements ChangeStream.Tables {
         } catch (Halt incomplete) {
             configuration.storePublication(0);
             if (!Catalog.exists(sql, TableName.POSITIONS)) {
-                throw new PublicationOutage(
+                throw new StreamOutage(
                         "the schema ibid, or its table ibid.positions, does not exist", SqlErrors.SCHEMA_REMEDY);
             }
-            throw new PublicationOutage(
+            throw new StreamOutage(
                     String.valueOf(incomplete.getMessage()),
                     "All tables are read again once you " + incomplete.remedy() + ".");
         }
@@ -156,7 +156,7 @@ public final class FollowedTables implements ChangeStream.Tables {
     private boolean tryReload(Connection sql) throws SQLException, InterruptedException {
         Map<String, String> versions = versions(sql);
         if (!configuration.continuesPublication(requirePublication(sql))) {
-            throw new PublicationOutage(
+            throw new StreamOutage(
                     "the publication " + settings.publication() + " has lacked changes for a time",
                     "Wait until all tables are read again.");
         }

@@ -26,7 +26,9 @@ public final class HistoryCheck {
         POSTGRES_LACKS_TRANSACTIONS(
                 "PostgreSQL lacks transactions that this server has, so it was restored, or has failed over",
                 AFTER_POSTGRES),
-        SLOT_GONE("the replication slot %s is gone", ""),
+        SLOT_GONE(
+                "the replication slot %s is gone",
+                "check whether PostgreSQL has failed over; under Patroni, add the slot to ignore_slots"),
         SLOT_WITHOUT_WAL("the replication slot %s has lost its log", "consider a larger max_slot_wal_keep_size"),
         SLOT_IDLE("the replication slot %s was idle for too long", "consider a larger idle_replication_slot_timeout"),
         SLOT_INVALID(
@@ -40,6 +42,15 @@ public final class HistoryCheck {
         Continuity(String error, String remedy) {
             this.error = error;
             this.remedy = remedy;
+        }
+
+        /** Whether a new slot repairs it, unless PostgreSQL has also lost transactions, which only the slot could show. */
+        public boolean isOfLostSlot() {
+            return this == SLOT_GONE || this == SLOT_WITHOUT_WAL || this == SLOT_IDLE;
+        }
+
+        public String describe(String slot) {
+            return error.replace("%s", slot) + "; " + remedy;
         }
 
         public void haltIfBroken(String slot) {

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** The connector's own rows in PostgreSQL's schema {@code ibid}, and its claim on the slot. Immutable. */
 public record Positions(String slot) {
     private static final String REJECTIONS_KEPT = "30 days";
+    private static final long HEARTBEAT_GAP_MS_MAX = 30_000;
 
     /** Begins the {@code sql_state} of an event that waits. Its row in {@code ibid.rejections} only tells the pull so. */
     private static final String WAITS = "waits:";
@@ -86,6 +87,21 @@ public record Positions(String slot) {
                         currentLsn(sql),
                         ledger.readMark(sql),
                         Slots.state(sql, slot)));
+    }
+
+    /** Returns PostgreSQL's timeline, which changes with each promotion and each recovery to a point in time. */
+    public static String timeline(Connection sql) throws SQLException {
+        return Sql.strings(sql, "SELECT left(pg_walfile_name(pg_current_wal_insert_lsn()), 8)")
+                .getFirst();
+    }
+
+    /** Whether PostgreSQL has a heartbeat or a push from about the time of a transaction. An older backup has none. */
+    public boolean wasSeenAround(Connection sql, WalMessage.Begin transaction) throws SQLException {
+        return Sql.exists(
+                sql,
+                "SELECT FROM ibid.positions WHERE connector = ? AND seen_at >= to_timestamp(? / 1000.0)",
+                slot,
+                transaction.commitTimeMs() - HEARTBEAT_GAP_MS_MAX);
     }
 
     /** Whether PostgreSQL lacks an event up to a sequence number. The numbers continue from one generation to the next. */

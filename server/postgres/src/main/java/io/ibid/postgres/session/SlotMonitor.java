@@ -60,6 +60,7 @@ public final class SlotMonitor implements ConnectorTask {
         }
         // A heartbeat after a rollback would hide from the resync which rows the backend has written since.
         if (session.isStreaming()
+                && state != null
                 && !session.positions()
                         .isBehind(
                                 sql,

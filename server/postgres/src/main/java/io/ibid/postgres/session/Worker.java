@@ -141,7 +141,7 @@ public final class Worker {
             } else if (!isStopping) {
                 session.halt(halt);
             }
-        } catch (PublicationOutage outage) {
+        } catch (StreamOutage outage) {
             report(String.valueOf(outage.getMessage()), outage.remedy(), null);
         } catch (IbidException e) {
             report(String.valueOf(e.getMessage()), "Remove that cause.", null);

@@ -108,6 +108,11 @@ public final class ConnectorFeed {
         });
     }
 
+    /** Returns the position of the first event that the feed still has. */
+    public Outbox.Position start() {
+        return feeds.feeds().outbox(feed).first();
+    }
+
     /** Returns the position after the last durable event. */
     public Outbox.Position end() {
         return feeds.feeds().outbox(feed).next();

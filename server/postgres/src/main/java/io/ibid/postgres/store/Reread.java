@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param requests counts the reasons so far, so that a backfill notices a new one
  * @param plan decides whether the row or the document wins
  * @param isStale whether documents may have values or rows that are gone. Otherwise they only lack some
+ * @param isReplaced whether another table has taken the name, which may lack writes that the ledger has
  * @param partitions the files of the partitions whose rows are read; null for the whole table
  * @param addedColumns the new columns, which get the values that documents have for them already
  * @param resetFields the fields that are removed first: those of omitted columns, and those that change their type
@@ -25,6 +26,7 @@ public record Reread(
         long requests,
         CopyPlan plan,
         boolean isStale,
+        boolean isReplaced,
         @Nullable List<String> partitions,
         List<String> addedColumns,
         List<String> resetFields,
@@ -43,17 +45,27 @@ public record Reread(
     }
 
     public static Reread whole(String reason, CopyPlan plan, List<String> resetFields) {
-        return new Reread(reason, 1, plan, true, null, List.of(), resetFields, Progress.NONE);
+        return new Reread(reason, 1, plan, true, false, null, List.of(), resetFields, Progress.NONE);
     }
 
     public Reread with(Progress newer) {
-        return new Reread(reason, requests, plan, isStale, partitions, addedColumns, resetFields, newer);
+        return new Reread(reason, requests, plan, isStale, isReplaced, partitions, addedColumns, resetFields, newer);
     }
 
     /** Returns null if the change is harmless. */
     public static @Nullable Reread after(TableShape.Change change) {
         if (change.redefinition() != null) {
-            return whole(change.redefinition());
+            CopyPlan plan = CopyPlan.of(CopyPlan.Kind.FIRST, List.of());
+            return new Reread(
+                    change.redefinition(),
+                    1,
+                    plan,
+                    true,
+                    change.isReplaced(),
+                    null,
+                    List.of(),
+                    List.of(),
+                    Progress.NONE);
         }
         boolean hasColumns = !change.addedColumns().isEmpty();
         if (!hasColumns && change.addedPartitions().isEmpty() && !change.hasLostPartition()) {
@@ -64,6 +76,7 @@ public record Reread(
                 1,
                 CopyPlan.of(CopyPlan.Kind.FIRST, List.of()),
                 change.hasLostPartition(),
+                false,
                 hasColumns
                         ? null
                         : change.addedPartitions().stream().map(String::valueOf).toList(),
@@ -82,6 +95,7 @@ public record Reread(
                         ? later.plan.withAtLeast(undelivered())
                         : plan,
                 isEitherStale,
+                isReplaced || later.isReplaced,
                 partitions == null || later.partitions == null ? null : union(partitions, later.partitions),
                 later.isStale ? later.addedColumns : union(addedColumns, later.addedColumns),
                 union(resetFields, later.resetFields),
@@ -103,6 +117,7 @@ public record Reread(
                 .put("requests", Value.of(requests))
                 .put("plan", plan.encode())
                 .put("isStale", Value.of(isStale))
+                .put("isReplaced", Value.of(isReplaced))
                 .put("partitions", partitions == null ? Value.NULL : CopyPlan.texts(partitions))
                 .put("addedColumns", CopyPlan.texts(addedColumns))
                 .put("resetFields", CopyPlan.texts(resetFields))
@@ -122,6 +137,7 @@ public record Reread(
                 fields.number("requests", 0, Long.MAX_VALUE, 0),
                 CopyPlan.decode(new Fields(fields.object("plan"))),
                 fields.get("isStale").equals(Value.TRUE),
+                fields.get("isReplaced").equals(Value.TRUE),
                 fields.has("partitions") ? fields.texts("partitions") : null,
                 fields.texts("addedColumns"),
                 fields.texts("resetFields"),

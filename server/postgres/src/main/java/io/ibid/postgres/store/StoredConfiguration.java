@@ -18,6 +18,7 @@ public final class StoredConfiguration {
     private static final String IS_ROLLED_BACK = "isRolledBack";
     private static final String CONTACT_XID = "contactXid";
     private static final String PUBLICATION_OID = "publicationOid";
+    private static final String TIMELINE = "timeline";
     private static final String RESYNCED_MS = "resyncedMs";
     private static final long RESYNCED_PRECISION_MS = 1_000;
 
@@ -106,6 +107,17 @@ public final class StoredConfiguration {
     public void storePublication(long oid) throws InterruptedException {
         if (!fields().get(PUBLICATION_OID).equals(Value.of(oid))) {
             store(PUBLICATION_OID, Value.of(oid));
+        }
+    }
+
+    /** Whether the stream last ran on this timeline of PostgreSQL. */
+    public boolean hasTimeline(String timeline) {
+        return fields().get(TIMELINE).equals(Value.of(timeline));
+    }
+
+    public void storeTimeline(String timeline) throws InterruptedException {
+        if (!hasTimeline(timeline)) {
+            store(TIMELINE, Value.of(timeline));
         }
     }
 

@@ -4,6 +4,7 @@ import io.ibid.core.value.Value;
 import io.ibid.server.http.Fields;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What a stored configuration records about each table, by collection. Immutable. */
@@ -28,6 +29,17 @@ public record TableRecords(Value.Struct configuration) {
         return with(SHAPES, collection, shape);
     }
 
+    /** Adds the shapes of those collections that have none. */
+    public TableRecords withFirstShapes(Map<String, Value> shapes) {
+        TableRecords records = this;
+        for (Map.Entry<String, Value> first : shapes.entrySet()) {
+            if (shape(first.getKey()) instanceof Value.Missing) {
+                records = records.withShape(first.getKey(), first.getValue());
+            }
+        }
+        return records;
+    }
+
     public Map<String, Reread> rereads() {
         Value.Struct stored = part(REREADS);
         Map<String, Reread> rereads = new HashMap<>();
@@ -35,6 +47,13 @@ public record TableRecords(Value.Struct configuration) {
             rereads.put(stored.name(i), Reread.decode(stored.value(i)));
         }
         return rereads;
+    }
+
+    /** Returns the collections whose tables were replaced, and have not been read since. */
+    public Set<String> replaced() {
+        Map<String, Reread> due = rereads();
+        due.values().removeIf(reread -> !reread.isReplaced());
+        return due.keySet();
     }
 
     /** Adds a reason to those that a table may have already. */

@@ -30,6 +30,8 @@ final class Address {
     private static final Pattern URL = Pattern.compile("postgres(?:ql)?://(?<user>[^:@/?#]+)(?<password>:.*)?@"
             + "(?<host>[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}|\\[[0-9A-Fa-f:.]{2,45}])(?::(?<port>[1-9][0-9]{0,4}))?"
             + "/(?<database>[^/?#]+)(?:\\?(?<query>.*))?");
+    private static final Pattern LOOPBACK = Pattern.compile("((?i:localhost)|127(\\.\\d{1,3}){3}|\\[::1]):\\d+");
+    private static final Pattern TLS_FAILURE = Pattern.compile("SSL error|support SSL");
     private static final int PORT_DEFAULT = 5432;
     private static final int PORT_MAX = 65_535;
     private static final int CONNECT_SECONDS = 10;
@@ -107,6 +109,16 @@ final class Address {
         }
     }
 
+    /**
+     * Returns the form in which a new address is stored. Beyond loopback, it verifies the server unless it has chosen a
+     * mode. A stored address without a mode has libpq's default.
+     */
+    String urlWithSafeDefault() {
+        return parameters.choosesTlsMode() || LOOPBACK.matcher(hostAndPort).matches()
+                ? url
+                : url + (url.contains("?") ? "&" : "?") + "sslmode=verify-full";
+    }
+
     /** Rejects a new address that only seems to be safe. A connector that has stored one continues with it. */
     void requireVerifiable() {
         if (ca == null && parameters.tlsMode().equals("verify-ca")) {
@@ -148,6 +160,15 @@ final class Address {
                 throw new SQLException(
                         e.getMessage() + " (channel_binding=require needs TLS with an RSA or ECDSA certificate, and"
                                 + " scram-sha-256 in pg_hba.conf; if PostgreSQL has those, a proxy intercepts the connection)",
+                        e.getSQLState(),
+                        e);
+            }
+            if (parameters.tlsMode().startsWith("verify")
+                    && TLS_FAILURE.matcher(String.valueOf(e.getMessage())).find()) {
+                throw new SQLException(
+                        e.getMessage()
+                                + " (name a private CA with --postgres-ca; in a network that you trust, the address"
+                                + " may end with ?sslmode=prefer)",
                         e.getSQLState(),
                         e);
             }

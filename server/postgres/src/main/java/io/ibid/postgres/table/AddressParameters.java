@@ -29,6 +29,7 @@ final class AddressParameters {
             new Parameter("options", ".{1,1000}", PGProperty.OPTIONS));
 
     private final Map<String, String> given = new HashMap<>();
+    private final boolean choosesTlsMode;
 
     /** No error quotes a value, which may be a secret. */
     AddressParameters(@Nullable String query, boolean hasCa) {
@@ -36,6 +37,7 @@ final class AddressParameters {
             add(pair);
         }
         boolean trustsSystem = given.containsKey("sslrootcert");
+        choosesTlsMode = hasCa || trustsSystem || given.containsKey(TLS_MODE);
         String usual = given.containsKey("ssl") ? "require" : "prefer";
         given.putIfAbsent(TLS_MODE, hasCa || trustsSystem ? "verify-full" : usual);
         String mode = tlsMode();
@@ -73,6 +75,10 @@ final class AddressParameters {
         if (given.put(name, value) != null) {
             throw Fields.invalid("\"postgres\" has the parameter " + name + " twice");
         }
+    }
+
+    boolean choosesTlsMode() {
+        return choosesTlsMode;
     }
 
     String tlsMode() {

@@ -45,10 +45,12 @@ public final class Catalog {
     /**
      * Checks all that a new connector needs, and returns its tables.
      *
+     * @param needsWalLimit whether PostgreSQL must bound the WAL that it keeps for a slot
      * @throws io.ibid.core.error.IbidException {@code validation/invalid}, with a line for each problem and its remedy
      */
-    public static List<Table> check(Connection connection, ConnectorSettings settings) throws SQLException {
-        List<String> problems = Prerequisites.unmet(connection, settings);
+    public static List<Table> check(Connection connection, ConnectorSettings settings, boolean needsWalLimit)
+            throws SQLException {
+        List<String> problems = Prerequisites.unmet(connection, settings, needsWalLimit);
         if (!problems.isEmpty()) {
             throw Fields.invalid(String.join("\n", problems));
         }
@@ -112,12 +114,14 @@ public final class Catalog {
                     .findAny()
                     .orElse(null);
             if (column == null) {
+                // It may be hidden, or have gone before anybody could allow it. After a rename, the table is read
+                // again.
                 column = new Column(
                         entry.getKey(),
                         0,
                         type,
                         type.resolve(connection).with(table.choice().decimalsOf(entry.getKey())),
-                        roleOfFormer(table, entry.getKey()));
+                        table.hasSyncedUntilDropped(entry.getKey()) ? Column.Role.REGISTER : Column.Role.OMITTED);
             } else if (!column.declared().equals(type)) {
                 throw new Halt("its column " + column.sqlName() + " had another type", "");
             }
@@ -127,18 +131,6 @@ public final class Catalog {
             throw new Halt("it had another key", "");
         }
         return table.withColumns(columns);
-    }
-
-    /** An earlier name may be that of a column that is left out, or of a counter, whose shares a register would hide. */
-    private static Column.Role roleOfFormer(Table table, String name) {
-        if (table.mayHideColumns()) {
-            return Column.Role.OMITTED;
-        }
-        return table.columns().stream()
-                        .anyMatch(column ->
-                                column.isCounter() && table.formerNames(column).contains(name))
-                ? Column.Role.COUNTER
-                : Column.Role.REGISTER;
     }
 
     /** Returns a string that changes whenever the order of a table's keys may have changed. */

@@ -53,10 +53,7 @@ record ColumnHistory(long table, int lastNumber, List<KnownColumn> columns) {
         origins.forEach(
                 (name, found) -> found.stream().flatMap(KnownColumn::names).forEach(old -> renamed.put(old, name)));
         renamed.keySet().removeAll(origins.keySet());
-        ExposureRule rule = new ExposureRule(
-                options.after(renamed),
-                columns,
-                gone.stream().filter(known -> !known.isDropped()).toList());
+        ExposureRule rule = new ExposureRule(options.after(renamed), columns);
 
         List<KnownColumn> next = new ArrayList<>();
         for (CatalogColumn column : present) {
@@ -130,6 +127,11 @@ record ColumnHistory(long table, int lastNumber, List<KnownColumn> columns) {
     /** Returns the hidden fields that have had a column's values. */
     Set<String> withdrawnFields() {
         return names(known -> known.isHidden() && known.hasSynced());
+    }
+
+    /** Returns the names of the dropped columns, or none if a hidden column may have had such a name for a time. */
+    Set<String> droppedFields() {
+        return columns.stream().anyMatch(KnownColumn::isHidden) ? Set.of() : names(KnownColumn::isDropped);
     }
 
     /** See {@link Table#heldFields}. */

@@ -110,6 +110,11 @@ public final class ConnectorSettings {
         address.requireVerifiable();
     }
 
+    /** Returns the address to store for one that the user has just given. */
+    public String urlWithSafeDefault() {
+        return address.urlWithSafeDefault();
+    }
+
     String user() {
         return address.user();
     }

@@ -3,7 +3,7 @@ package io.ibid.postgres.table;
 /**
  * Whether a column reaches the devices, and why.
  *
- * @param suspicion why the column may hold a secret; empty if nothing suggests that. It stays until an option asks for
+ * @param suspicion why the column needs the operator's decision; empty if it needs none. It stays until an option asks for
  *     the column, so that neither a rename nor an older file of options releases the column
  */
 record Exposure(State state, String suspicion) {
@@ -13,10 +13,10 @@ record Exposure(State state, String suspicion) {
     enum State {
         SYNCS,
 
-        /** A suspect column syncs, because its table hides nothing and so promises every column. */
+        /** A column syncs that looks like a secret, and that no option asks for. A creation or an update refuses that. */
         EXPOSED,
 
-        /** A suspect column waits for the operator's decision. */
+        /** The column waits for the operator's decision. */
         HELD_BACK,
 
         /** The column was added later, and the option {@code columns} lacks it. */

@@ -3,19 +3,19 @@ package io.ibid.postgres.table;
 import io.ibid.postgres.table.CatalogColumn.Listing;
 import io.ibid.postgres.table.Exposure.State;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a column of one table syncs. It is a pure function.
+ * Decides whether a column of one table syncs: only if the operator has connected the table with it, or an option asks
+ * for it. It is a pure function.
  *
  * @param options name the columns by their present names
  * @param known the columns at the last reading; none at the first, whose columns the operator has seen
- * @param vanished the known columns that the table has lost since then
  */
-record ExposureRule(TableChoice options, List<KnownColumn> known, List<KnownColumn> vanished) {
+record ExposureRule(TableChoice options, List<KnownColumn> known) {
     static final String LIST_IS_GONE = "the publication had left it out, and no longer has a list of columns";
+
+    private static final String ADDED = "it is new to the connector";
     private static final String SECRET_NAME = "its name looks like a secret";
 
     /** @param earlier the same column at the last reading; null if it is new */
@@ -36,69 +36,45 @@ record ExposureRule(TableChoice options, List<KnownColumn> known, List<KnownColu
             boolean isAdded = earlier == null ? !known.isEmpty() : earlier.is(State.UNLISTED);
             return new Exposure(isAdded ? State.UNLISTED : State.OMITTED, suspicion);
         }
-        if (suspicion.isEmpty()) {
-            return Exposure.SYNCS;
+        if (!suspicion.isEmpty()) {
+            return new Exposure(State.HELD_BACK, suspicion);
         }
-        boolean isGuarded = options.choosesColumns() || known.stream().anyMatch(KnownColumn::isHidden);
-        boolean isInUse = earlier != null && earlier.is(State.EXPOSED);
-        return new Exposure(isGuarded && !isInUse ? State.HELD_BACK : State.EXPOSED, suspicion);
+        return looksSecret(column) ? new Exposure(State.EXPOSED, SECRET_NAME) : Exposure.SYNCS;
     }
 
     private String suspicion(CatalogColumn column, @Nullable KnownColumn earlier) {
-        if (column.listing() == Listing.LISTED && (earlier == null || earlier.is(State.UNPUBLISHED))) {
-            return "";
+        if (earlier == null) {
+            return hasSyncedName(column) ? "" : ADDED;
         }
-        if (earlier == null || (earlier.isDropped() && earlier.isHidden())) {
-            return ofName(column.name(), column).or(this::ofReplacement).orElse("");
+        if (!earlier.isHidden()) {
+            return looksSecret(column) && !SecretNames.looksSecret(earlier.name()) ? SECRET_NAME : "";
         }
         if (earlier.exposure().isSuspect()) {
-            return replacesSyncedSecret(column, earlier)
-                    ? ""
-                    : earlier.exposure().suspicion();
+            // A migration converts a column by filling a new one, which then takes its name.
+            boolean isSuccessor = earlier.exposure().suspicion().equals(ADDED)
+                    && hasSyncedName(column)
+                    && !SecretNames.looksSecret(earlier.name());
+            return isSuccessor ? "" : earlier.exposure().suspicion();
         }
-        if (earlier.is(State.UNPUBLISHED)) {
+        if (earlier.is(State.UNPUBLISHED) && column.listing() == Listing.NO_LIST) {
             return LIST_IS_GONE;
         }
-        if (earlier.isHidden()) {
-            // Either the operator has removed the column from omit, or another column has taken its name.
-            return earlier.names()
-                    .filter(options.omitted()::contains)
-                    .findFirst()
-                    .map(name -> "it was omitted under the name " + Sql.identifier(name))
-                    .orElse("");
+        if (earlier.isDropped() || !earlier.is(State.OMITTED)) {
+            return ADDED;
         }
-        boolean isAccepted = earlier.name().equals(column.name())
-                || ofName(earlier.name(), column).isPresent();
-        return isAccepted ? "" : ofName(column.name(), column).orElse("");
-    }
-
-    /** Whether a column such as {@code token_new} has taken the name of a {@code token} that devices had anyway. */
-    private boolean replacesSyncedSecret(CatalogColumn column, KnownColumn earlier) {
-        return earlier.exposure().suspicion().equals(SECRET_NAME)
-                && SecretNames.looksSecret(column.name())
-                && SecretNames.resembles(earlier.name(), column.name())
-                && known.stream().anyMatch(other -> other.name().equals(column.name()) && other.is(State.SYNCS));
-    }
-
-    private Optional<String> ofName(String name, CatalogColumn column) {
-        Stream<String> hidden = Stream.concat(
-                options.omitted().stream().sorted(),
-                known.stream().filter(KnownColumn::isHidden).flatMap(KnownColumn::names));
-        // A flag or a time can be a copy of a birthday, but only a description of a password.
-        return hidden.filter(other -> column.isFlagOrTime()
-                        ? SecretNames.isVersionOf(name, other)
-                        : SecretNames.resembles(name, other))
+        // Either the operator has removed the column from omit, or another column has taken its name.
+        return earlier.names()
+                .filter(options.omitted()::contains)
                 .findFirst()
-                .map(other -> "its name resembles " + Sql.identifier(other) + ", which was left out")
-                .or(() -> !column.isFlagOrTime() && SecretNames.looksSecret(name)
-                        ? Optional.of(SECRET_NAME)
-                        : Optional.empty());
+                .map(name -> "it was omitted under the name " + Sql.identifier(name))
+                .orElse("");
     }
 
-    private Optional<String> ofReplacement() {
-        return vanished.stream()
-                .filter(KnownColumn::isHidden)
-                .findFirst()
-                .map(gone -> "it may replace " + Sql.identifier(gone.name()) + ", which was left out and is gone");
+    private boolean hasSyncedName(CatalogColumn column) {
+        return known.stream().anyMatch(other -> other.name().equals(column.name()) && !other.isHidden());
+    }
+
+    private static boolean looksSecret(CatalogColumn column) {
+        return !column.isFlagOrTime() && SecretNames.looksSecret(column.name());
     }
 }

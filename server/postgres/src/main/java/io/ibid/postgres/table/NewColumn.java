@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The report of a column that a migration has brought, and about which the options say nothing.
+ * The report of a column that stays out or looks like a secret, and about which the options say nothing.
  *
  * @param column {@code TABLE.COLUMN}, as flags spell it
  * @param state {@code heldBack}, {@code unlisted} or {@code syncs}
@@ -51,8 +51,7 @@ public record NewColumn(String column, String state, String message, String reme
                 new NewColumn(
                         column,
                         "unlisted",
-                        subject + " does not sync, because the option columns lacks it"
-                                + (suspicion.isEmpty() ? "" : ", and " + suspicion),
+                        subject + " does not sync, because the option columns lacks it",
                         "To sync it, run " + allow + ", or add it to columns in the file for --config.");
             case SYNCS, OMITTED, UNPUBLISHED -> throw new AssertionError("nothing to report of " + known);
         };
@@ -62,7 +61,7 @@ public record NewColumn(String column, String state, String message, String reme
         return "ibid connectors update " + connector + " --allow-column " + shellWord(column);
     }
 
-    private static String shellWord(String text) {
+    static String shellWord(String text) {
         return SHELL_WORD.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 

@@ -47,6 +47,15 @@ public final class OptionsDraft {
         this.definitions = definitions(connection, request);
     }
 
+    private static Connection connect(Fields request) throws SQLException {
+        Value.Struct address = Value.Struct.builder()
+                .put("postgres", Value.of(new Address(request).urlWithSafeDefault()))
+                .put("password", request.get("password"))
+                .put("ca", request.get("ca"))
+                .build();
+        return new Address(new Fields(address)).connect(false);
+    }
+
     private static TableDefinitions definitions(Connection connection, Fields request) {
         String publication = ConnectorSettings.publicationOf(request.text("name"));
         return new TableDefinitions(connection, publication, new Address(request).user());
@@ -54,7 +63,7 @@ public final class OptionsDraft {
 
     /** @param request has a connector's name and address. If it has no tables, the draft has all of the database */
     public static Result write(Fields request) throws SQLException {
-        try (Connection connection = new Address(request).connect(false)) {
+        try (Connection connection = connect(request)) {
             OptionsDraft draft = new OptionsDraft(connection, request);
             Map<TableName, TableOptions> chosen = TableChoice.options(request);
             if (chosen.isEmpty()) {
@@ -80,8 +89,8 @@ public final class OptionsDraft {
 
     /** Returns what is wrong with the tables of a request, and their columns that look like secrets. */
     public static List<String> review(Fields request) throws SQLException {
-        try (Connection connection = new Address(request).connect(false)) {
-            return SecretColumns.warnings(definitions(connection, request), TableChoice.parse(request));
+        try (Connection connection = connect(request)) {
+            return SecretColumns.review(definitions(connection, request), TableChoice.parse(request));
         }
     }
 
@@ -120,16 +129,14 @@ public final class OptionsDraft {
             lines.add("    readOnly: true");
         }
         List<Column> secrets = SecretColumns.of(table);
-        if (secrets.isEmpty()) {
-            lines.add("    omit: []  # a new column syncs, unless it looks like a secret");
-        } else {
+        if (!secrets.isEmpty()) {
             lines.add("    columns: "
                     + list(table.all().stream()
                             .filter(column -> !secrets.contains(column))
                             .map(Column::name)));
             comment(
                     "    ",
-                    "New columns stay out, as do these, which look like secrets: "
+                    "These columns stay out, because they look like secrets: "
                             + list(secrets.stream().map(Column::name)));
         }
         for (Column secret : secrets) {
@@ -138,7 +145,7 @@ public final class OptionsDraft {
                     + " looks like a secret, so the file leaves it out"
                     + (isRequired ? "; it needs a value, so devices cannot insert rows" : ""));
         }
-        warnings.addAll(SecretColumns.warnings(table.narrowedTo(List.of())));
+        warnings.addAll(SecretColumns.undecided(table.narrowedTo(List.of())));
         suggestIds(table, secrets);
     }
 

@@ -63,13 +63,17 @@ final class Prerequisites {
     }
 
     /** Returns each problem with its remedy. */
-    static List<String> unmet(Connection connection, ConnectorSettings settings) throws SQLException {
+    static List<String> unmet(Connection connection, ConnectorSettings settings, boolean needsWalLimit)
+            throws SQLException {
         int version = connection.getMetaData().getDatabaseMajorVersion();
         if (version < VERSION_MIN) {
             return List.of("PostgreSQL has version " + version + "; upgrade it to " + VERSION_MIN + " or newer");
         }
         Prerequisites prerequisites = new Prerequisites(connection, settings);
         prerequisites.checkServer();
+        if (needsWalLimit) {
+            prerequisites.checkWalLimit();
+        }
         prerequisites.checkTables();
         return prerequisites.problems;
     }
@@ -81,7 +85,7 @@ final class Prerequisites {
             warnings.add("the database has the encoding SQL_ASCII, which accepts any bytes;"
                     + " the connector halts at the first text that is not UTF-8");
         }
-        warnings.addAll(SecretColumns.warnings(new TableDefinitions(connection, settings), settings.tables()));
+
         for (String table : Sql.strings(connection, FULL_WITH_GENERATED, settings.publication())) {
             warnings.add("the table " + table
                     + " has REPLICA IDENTITY FULL, so PostgreSQL 18 rejects its updates once it"
@@ -137,10 +141,22 @@ final class Prerequisites {
         } else if (problems.isEmpty()) {
             checkReplication();
         }
+        if (SynchronousStandbys.includeConnector(connection)) {
+            add(SynchronousStandbys.CAUSE, SynchronousStandbys.REMEDY);
+        }
         if (!Sql.exists(connection, HAS_FREE_SLOT, settings.publication())) {
             add(
                     "all replication slots are in use",
                     "drop an unused one, or raise max_replication_slots in the server's settings and restart it");
+        }
+    }
+
+    private void checkWalLimit() throws SQLException {
+        if (Sql.exists(connection, "SELECT WHERE current_setting('max_slot_wal_keep_size') = '-1'")) {
+            add(
+                    "max_slot_wal_keep_size is unlimited, so PostgreSQL's disk can fill while the connector is down",
+                    "accept that with --unlimited-wal, or set it to what the disk can spare: in your host's settings, or as a superuser"
+                            + " run ALTER SYSTEM SET max_slot_wal_keep_size = '10GB', and then SELECT pg_reload_conf()");
         }
     }
 
@@ -185,6 +201,7 @@ final class Prerequisites {
             try {
                 Table table = definitions.read(choice);
                 checkTable(table, choice);
+                problems.addAll(SecretColumns.undecided(table));
                 definitions.requireNewConnectable(table);
             } catch (Halt e) {
                 add(e);

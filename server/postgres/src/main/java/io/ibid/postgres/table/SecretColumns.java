@@ -12,29 +12,36 @@ final class SecretColumns {
         return table.columns().stream().filter(SecretColumns::isSuspect).toList();
     }
 
-    /** Returns the warnings of all tables, or for a table that cannot be read, the reason. */
-    static List<String> warnings(TableDefinitions definitions, List<TableChoice> tables) throws SQLException {
-        List<String> warnings = new ArrayList<>();
+    /** Returns the {@link #undecided} columns of all tables, or for a table that cannot be read, the reason. */
+    static List<String> review(TableDefinitions definitions, List<TableChoice> tables) throws SQLException {
+        List<String> problems = new ArrayList<>();
         for (TableChoice choice : tables) {
             try {
-                warnings.addAll(warnings(definitions.readBeforeSetup(choice)));
+                problems.addAll(undecided(definitions.readBeforeSetup(choice)));
             } catch (Halt e) {
-                warnings.add(e.getMessage() + "; " + e.remedy());
+                problems.add(e.getMessage() + "; " + e.remedy());
             }
         }
-        return warnings;
+        return problems;
     }
 
-    /** Returns a warning for each suspect column that syncs, unless the user has listed or allowed it. */
-    static List<String> warnings(Table table) {
+    /** Names each suspect column that would sync although no option asks for it, with the remedy. */
+    static List<String> undecided(Table table) {
         return table.all().stream()
                 .filter(column -> !column.isOmitted() && isSuspect(column))
-                .filter(column -> !table.choice().listed().contains(column.name()))
-                .filter(column -> !table.choice().allowed().contains(column.name()))
+                .filter(column -> !table.choice().asksFor(column.name()))
                 .map(column -> "the column " + column.sqlName() + " of the table " + table.name()
-                        + " looks like a secret, and every device that may read its row gets it"
-                        + (column.isKey() ? " in _id" : "; leave it out with the option omit in the file of --config"))
+                        + " looks like a secret, and every device that may read its row would get it"
+                        + (column.isKey() ? " in _id; " : "; ") + remedy(table, column))
                 .toList();
+    }
+
+    private static String remedy(Table table, Column column) {
+        String word = NewColumn.shellWord(table.name().toFlag() + "." + TableName.flagPart(column.name()));
+        return (column.isKey()
+                        ? "choose other columns with the option id"
+                        : "leave it out with --omit-column " + word + " or the option omit")
+                + ", or sync it with --allow-column " + word + " or the option allow";
     }
 
     private static boolean isSuspect(Column column) {

@@ -266,7 +266,7 @@ public final class SetupSql {
         return """
             -- Prepares this database for an Ibid connector. Run it as the tables' owner, who needs CREATE on the database.
             -- The server needs wal_level = logical, and the connector's role a password and the right to replicate.
-            -- Also set max_slot_wal_keep_size, such as to 10GB: it is the most disk that a stopped connector can fill.
+            -- The connector also needs max_slot_wal_keep_size, such as 10GB: it is the most disk that the slot can fill.
             BEGIN;
             SET LOCAL search_path = pg_catalog, pg_temp;  -- so that no function or operator of another role is called
             SET LOCAL lock_timeout = '5s';

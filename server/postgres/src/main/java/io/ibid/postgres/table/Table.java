@@ -42,7 +42,7 @@ public final class Table {
      *
      * @param present the names of all columns in their order, including those that do not sync
      * @param former the earlier names of each renamed column
-     * @param hasHidden whether a column is hidden, or was when it was dropped
+     * @param dropped see {@link Table#hasSyncedUntilDropped}
      */
     private record FieldNames(
             List<String> present,
@@ -50,7 +50,7 @@ public final class Table {
             Set<String> hidden,
             Set<String> held,
             Set<String> withdrawn,
-            boolean hasHidden) {}
+            Set<String> dropped) {}
 
     private final TableName name;
     private final Selection selection;
@@ -76,8 +76,7 @@ public final class Table {
                 storage,
                 selection,
                 all,
-                new FieldNames(
-                        List.of(), Map.of(), selection.omitted, Set.of(), Set.of(), !selection.omitted.isEmpty()));
+                new FieldNames(List.of(), Map.of(), selection.omitted, Set.of(), Set.of(), Set.of()));
     }
 
     private Table(TableChoice choice, Storage storage, Selection selection, List<Column> all, FieldNames fieldNames) {
@@ -214,9 +213,9 @@ public final class Table {
         return fieldNames.withdrawn;
     }
 
-    /** Whether a column that only the stream still knows may be a hidden one. */
-    boolean mayHideColumns() {
-        return fieldNames.hasHidden || choice.choosesColumns();
+    /** Whether a column that only the stream still knows has certainly synced. */
+    boolean hasSyncedUntilDropped(String column) {
+        return fieldNames.dropped.contains(column);
     }
 
     public Value.Struct withoutOmitted(Value.Struct document) {
@@ -264,7 +263,7 @@ public final class Table {
                         Set.copyOf(hidden),
                         history.heldFields(),
                         history.withdrawnFields(),
-                        history.columns().stream().anyMatch(KnownColumn::isHidden)));
+                        history.droppedFields()));
     }
 
     public Table withoutFormerNames() {
@@ -279,7 +278,7 @@ public final class Table {
                         fieldNames.hidden,
                         fieldNames.held,
                         fieldNames.withdrawn,
-                        fieldNames.hasHidden));
+                        fieldNames.dropped));
     }
 
     /**

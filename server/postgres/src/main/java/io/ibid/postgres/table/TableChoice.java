@@ -22,8 +22,7 @@ import java.util.stream.Stream;
  * @param counters the columns to which devices add
  * @param listed the only columns that sync beside those of {@code _id}; none stands for all
  * @param omitted the columns that never sync
- * @param allowed the columns that sync although they look like secrets
- * @param choosesColumns whether the table has the option {@code columns} or {@code omit}, which may be empty
+ * @param allowed the columns that sync although they are new, or look like secrets
  * @param filter the DQL condition that the rows which sync meet; empty for all rows
  * @param otherDecimals applies to the columns that {@code decimals} lacks
  */
@@ -37,7 +36,6 @@ public record TableChoice(
         Set<String> listed,
         Set<String> omitted,
         Set<String> allowed,
-        boolean choosesColumns,
         Set<String> readOnlyColumns,
         String filter,
         Map<String, Decimals> decimals,
@@ -78,7 +76,6 @@ public record TableChoice(
                 dropped.containsAll(listed) ? listed : remaining.apply(listed), // an empty list would mean all columns
                 Stream.concat(omitted.stream(), heldBack.stream()).collect(Collectors.toUnmodifiableSet()),
                 remaining.apply(allowed),
-                choosesColumns,
                 readOnlyColumns,
                 filter,
                 decimals,
@@ -101,7 +98,6 @@ public record TableChoice(
                 rename.apply(listed),
                 rename.apply(omitted),
                 rename.apply(allowed),
-                choosesColumns,
                 rename.apply(readOnlyColumns),
                 filter,
                 Map.copyOf(byNewName),

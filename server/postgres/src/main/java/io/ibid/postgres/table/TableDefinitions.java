@@ -174,7 +174,7 @@ final class TableDefinitions {
         List<String> names =
                 attributes(relation(table.name())).stream().map(Attribute::name).toList();
         requireColumns(table.choice(), "columns", table.choice().listed(), names);
-        requireColumns(table.choice(), "allow", table.choice().allowed(), names);
+
         List<String> decimals =
                 table.all().stream().filter(Column::isDecimal).map(Column::name).toList();
         requireColumns(table.choice(), "decimals", table.choice().decimals().keySet(), decimals);

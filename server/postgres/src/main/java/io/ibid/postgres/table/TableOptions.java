@@ -116,7 +116,6 @@ record TableOptions(String key, Value.Struct values) {
                 columns(COLUMNS),
                 columns(OMIT),
                 columns(ALLOW),
-                has(COLUMNS) || has(OMIT),
                 columns(READ_ONLY_COLUMNS),
                 filter(),
                 decimals(),

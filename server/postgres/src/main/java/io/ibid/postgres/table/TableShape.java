@@ -25,11 +25,13 @@ public final class TableShape {
      * What has happened to a table without a trace in the replication stream.
      *
      * @param redefinition why any value may have changed; null if nothing suggests that
+     * @param isReplaced whether another table has taken its name
      * @param addedPartitions the file of each partition that is new, or was detached for a time
      * @param hasLostPartition whether a partition was detached, dropped, truncated or rewritten
      */
     public record Change(
             @Nullable String redefinition,
+            boolean isReplaced,
             List<String> addedColumns,
             List<Long> addedPartitions,
             boolean hasLostPartition) {}
@@ -177,6 +179,13 @@ public final class TableShape {
         return ColumnHistory.of(stored, choice, present).next(choice, present).applyTo(choice);
     }
 
+    /** Returns a stored shape that records the present columns of a table that is about to be connected. */
+    public static Value ofPresentColumns(Connection sql, ConnectorSettings settings, TableChoice choice)
+            throws SQLException {
+        ColumnHistory first = ColumnHistory.NONE.next(choice, CatalogColumn.read(sql, settings, choice.name()));
+        return Value.Struct.EMPTY.with(ColumnHistory.FIELD, first.encode());
+    }
+
     /** Returns the present name for each former name of a column in a stored shape. */
     public static Map<String, String> renamedIn(Value stored, TableChoice choice) {
         return ColumnHistory.of(stored, choice, List.of()).renamed();
@@ -214,11 +223,14 @@ public final class TableShape {
 
     /** Whether the table has taken the place of another, and has no column that the publication had left out of that one. */
     boolean isFaithfulReplacement() {
-        return before.has("oid")
-                && !before.get("oid").equals(Value.of(table.oid()))
+        return isReplacement()
                 && history.present()
                         .noneMatch(column -> column.is(Exposure.State.HELD_BACK)
                                 && column.exposure().suspicion().equals(ExposureRule.LIST_IS_GONE));
+    }
+
+    private boolean isReplacement() {
+        return before.has("oid") && !before.get("oid").equals(Value.of(table.oid()));
     }
 
     private Value.Struct stored(String part) {
@@ -293,7 +305,7 @@ public final class TableShape {
     /** Compares the table with its stored shape. */
     public Change change() {
         if (!before.has("oid")) {
-            return new Change("it has not been read yet", List.of(), List.of(), false);
+            return new Change("it has not been read yet", false, List.of(), List.of(), false);
         }
         List<Long> earlier = numbers(before.get("partitions"));
         List<Long> partitions = table.storage().partitions();
@@ -302,6 +314,7 @@ public final class TableShape {
                 .collect(Collectors.toSet());
         return new Change(
                 redefinition(),
+                isReplacement(),
                 table.columns().stream()
                         .map(Column::name)
                         .filter(name -> stored("columns").indexOf(name) < 0)
@@ -316,7 +329,7 @@ public final class TableShape {
     }
 
     private @Nullable String redefinition() {
-        if (!before.get("oid").equals(Value.of(table.oid()))) {
+        if (isReplacement()) {
             return "it was dropped and created again";
         }
         if (!before.get("membership").equals(Value.of(table.storage().membership()))) {

@@ -3,8 +3,8 @@ package io.ibid.postgres.undo;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.undo.ParentLink;
 import io.ibid.postgres.session.ConnectorSession;
-import io.ibid.postgres.session.PublicationOutage;
 import io.ibid.postgres.session.SqlErrors;
+import io.ibid.postgres.session.StreamOutage;
 import io.ibid.postgres.store.TableRecords;
 import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.Table;
@@ -43,7 +43,7 @@ record PreparedUndo(
                 links = new UndoCatalog(sql, List.copyOf(tables.values()), archived).links();
             } catch (SQLException e) {
                 unreadCatalog = PostgresUndo.unreachable(SqlErrors.describe(e));
-            } catch (IbidException | PublicationOutage e) {
+            } catch (IbidException | StreamOutage e) {
                 unreadCatalog = PostgresUndo.unreachable(String.valueOf(e.getMessage()));
             }
         }

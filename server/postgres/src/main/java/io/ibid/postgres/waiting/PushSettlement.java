@@ -1,6 +1,7 @@
 package io.ibid.postgres.waiting;
 
 import io.ibid.core.store.image.ConnectorEvent;
+import io.ibid.core.store.image.FieldWrite;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.postgres.change.RejectionListing;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** What a confirmed push changes besides documents: the writes that wait, and the rejections. Used by one thread at a time. */
 public final class PushSettlement {
     private final List<RejectionListing> rejections = new ArrayList<>();
+    private final Map<DocumentKey, List<FieldWrite>> rejectedWrites = new HashMap<>();
 
     /** The writes that begin to wait, or wait for another reason now, by sequence number. */
     private final Map<Long, WaitingWrite> stored = new HashMap<>();
@@ -55,9 +57,19 @@ public final class PushSettlement {
     public void reject(RejectionListing rejection) {
         rejections.add(rejection);
         ConnectorEvent write = rejection.write();
+        if (write != null) {
+            rejectedWrites
+                    .computeIfAbsent(write.key(), any -> new ArrayList<>())
+                    .addAll(write.writes());
+        }
         if (write != null && write.before() != null) {
             mayStandFor(write);
         }
+    }
+
+    /** Returns the writes of a document that this settlement rejects. */
+    public List<FieldWrite> rejectedWritesOf(DocumentKey key) {
+        return rejectedWrites.getOrDefault(key, List.of());
     }
 
     public void mayStandFor(ConnectorEvent event) {

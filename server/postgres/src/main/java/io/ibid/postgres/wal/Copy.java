@@ -83,6 +83,8 @@ public final class Copy {
                 .make();
         beginTransaction(sql);
         Sql.execute(sql, "SET TRANSACTION SNAPSHOT " + Sql.literal(Objects.requireNonNull(created.getSnapshotName())));
+        // This ends the export of the snapshot. Patroni would drop a slot without the option during the copy.
+        Slots.enableFailover(replication, slot);
         return created.getConsistentPoint().asLong();
     }
 

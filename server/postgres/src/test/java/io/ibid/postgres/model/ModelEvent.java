@@ -15,7 +15,10 @@ enum ModelEvent {
     RESYNC(20),
     RESYNC_KEEPING_IBID(10),
     RESTORE(35),
-    ROLLBACK(20);
+    ROLLBACK(20),
+    COMPOSITE_KEY(15),
+    UPSERT_BESIDE_DELETION(15),
+    TABLE_RESTORE(15);
 
     private final int percentOfSeeds;
 

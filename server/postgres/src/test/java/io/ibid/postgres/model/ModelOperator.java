@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.model.WriteOracle.Row;
+import io.ibid.postgres.table.TablesEdit;
 import io.ibid.server.feed.Connector;
+import io.ibid.server.routing.Role;
 import java.sql.SQLException;
 import java.util.EnumSet;
 import java.util.List;
@@ -15,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /** Causes the outages of both sides, and recovers from them as the manual says. */
 final class ModelOperator {
     private enum Outage {
-        LOST_SLOT,
         RESTORE,
         ROLLBACK
     }
@@ -64,13 +65,29 @@ final class ModelOperator {
         backup = server.backUp();
     }
 
-    void restore() {
+    void restore() throws InterruptedException {
         boolean losesNothing = world.oneIn(2);
         oracle.onStep("the server is restored from its " + (losesNothing ? "archive" : "backup"));
         connector.restart(() -> server.restore(losesNothing ? server.backUp() : backup));
         outages.add(Outage.RESTORE);
         if (!losesNothing) {
             oracle.onRestoreOfBackup();
+        }
+        allowAddedColumns();
+    }
+
+    /** Brings the options up to date, as after a migration, or after a restore of older ones. */
+    void allowAddedColumns() throws InterruptedException {
+        TablesEdit edit = new TablesEdit(connector.status().settings());
+        Value.Struct before = edit.tables();
+        world.schema().added.forEach(column -> edit.setSynced("items." + column.name(), true));
+        if (!edit.tables().equals(before)) {
+            oracle.onStep("the operator allows the columns " + world.schema().added);
+            connector
+                    .connectors()
+                    .update(ModelConnector.NAME, Value.Struct.EMPTY.with("tables", edit.tables()), Role.ADMIN);
+            world.postgres().endOtherConnections();
+            oracle.onMigration();
         }
     }
 
@@ -95,7 +112,7 @@ final class ModelOperator {
     void loseSlot() throws SQLException {
         oracle.onStep("the slot is lost");
         world.postgres().dropSlots();
-        outages.add(Outage.LOST_SLOT);
+        oracle.onResync(false);
     }
 
     /** After a restore of the server, the manual allows only to keep PostgreSQL. */

@@ -134,6 +134,12 @@ final class ModelRun implements AutoCloseable {
                 }
             }
             case UNDO -> makeMistakeAndUndo();
+            case COMPOSITE_KEY -> episodes().insertWithCompositeKeys();
+            case UPSERT_BESIDE_DELETION -> episodes().upsertBesideDeletion();
+            case TABLE_RESTORE -> {
+                operator.dropSnapshot();
+                episodes().restoreOneTable();
+            }
             case EVICTION -> {
                 operator.evict(world.oneIn(2) ? "products" : world.pick(ModelSchema.TABLES));
                 world.pick(devices).evict(world.pick(List.of("products", "sales", "lines")));
@@ -165,9 +171,20 @@ final class ModelRun implements AutoCloseable {
         }
     }
 
+    private ModelEpisodes episodes() {
+        return new ModelEpisodes(world, server, devices, writers -> {
+            for (int steps = world.random().nextInt(4); steps > 0; steps--) {
+                work(products);
+            }
+            writers.forEach(device -> device.sync(false));
+            catchUp();
+        });
+    }
+
     private void migrate() throws SQLException, InterruptedException {
         for (int count = 1 + world.random().nextInt(3); count > 0; count--) {
             backend.migrate();
+            operator.allowAddedColumns();
             oracle.onMigration();
             operator.dropSnapshot();
             work(products);
@@ -260,7 +277,9 @@ final class ModelRun implements AutoCloseable {
     }
 
     private List<Row> waitingRows() {
-        return server.query("SELECT _id FROM connector_rejections WHERE state = 'waiting'").stream()
+        return server
+                .query("SELECT _id FROM connector_rejections WHERE state = 'waiting' AND " + ModelEpisodes.ELSEWHERE)
+                .stream()
                 .map(listing -> Row.of(listing.get("_id")))
                 .toList();
     }

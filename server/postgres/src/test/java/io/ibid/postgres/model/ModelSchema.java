@@ -27,7 +27,8 @@ final class ModelSchema {
     static final String OPTIONS = """
             {"lists": {}, "items": {}, "holds": {}, "stock": {"counters": ["shelf"]}, "products": {"counters": ["sold"]},
              "shelves": {"readOnly": true}, "sales": {"log": true}, "invoices": {}, "lines": {}, "members": {"readOnly": true},
-             "accounts": {"omit": ["iban"]}, "clients": {"id": ["id"]}, "marks": {"readOnly": true}}""";
+             "accounts": {"omit": ["iban"]}, "clients": {"id": ["id"]}, "marks": {"readOnly": true},
+             "trips": {}, "legs": {}, "visits": {}, "bins": {}}""";
 
     /** Only device n writes to the rows with ids from n times this. All write to the rows below it. */
     static final int IDS_PER_OWNER = 1_000;
@@ -119,6 +120,7 @@ final class ModelSchema {
                 + SalesWorkload.SQL
                 + InvoiceWorkload.SQL
                 + OfficeWorkload.SQL
+                + ModelEpisodes.SQL
                 + triggers
                 + ROWS
                 + ProductWorkload.ROWS

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 
 /** Watches {@code connector_rejections}. Each new rejection must list a lost write, and each retry is a new write. */
 final class RejectionOracle {
-    static final String REJECTED = "SELECT * FROM connector_rejections WHERE state = 'rejected' ORDER BY _id";
+    static final String REJECTED = "SELECT * FROM connector_rejections WHERE state = 'rejected' AND "
+            + ModelEpisodes.ELSEWHERE + " ORDER BY _id";
 
     private final ModelWorld world;
     private final WriteOracle oracle;

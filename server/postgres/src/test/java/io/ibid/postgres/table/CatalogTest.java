@@ -77,15 +77,15 @@ class CatalogTest {
                 REVOKE ALL ON t_id_seq FROM %1$s
                 ALTER TABLE t ENABLE ROW LEVEL SECURITY""".formatted(database.name()).lines().toList()) {
             database.execute(damage);
-            Throwable problems = catchThrowable(() -> Catalog.check(connection, database.settings()));
+            Throwable problems = catchThrowable(() -> Catalog.check(connection, database.settings(), true));
             assertThat(problems).as(damage).isInstanceOf(IbidException.class);
             for (String problem : String.valueOf(problems.getMessage()).lines().toList()) {
                 database.execute(problem.replaceFirst(".*?; run ", ""));
             }
-            assertThat(Catalog.check(connection, database.settings())).hasSize(2);
+            assertThat(Catalog.check(connection, database.settings(), true)).hasSize(2);
         }
         database.execute("ALTER PUBLICATION ibid_shop SET (publish = 'insert')");
-        assertThatThrownBy(() -> Catalog.check(connection, database.settings()))
+        assertThatThrownBy(() -> Catalog.check(connection, database.settings(), true))
                 .hasMessageContaining("ibid connectors setup shop");
         assertThat(database.setUp("t", "p")).hasSize(2);
     }
@@ -103,7 +103,7 @@ class CatalogTest {
 
         Value.Struct request = database.request("fleeting", "v", "absent", "stock")
                 .with("counters", Json.parse("[\"stock.shelf\", \"stock.weight\", \"stock.id\"]"));
-        assertThatThrownBy(() -> Catalog.check(database.connect(), ConnectorSettings.parse(new Fields(request))))
+        assertThatThrownBy(() -> Catalog.check(database.connect(), ConnectorSettings.parse(new Fields(request)), true))
                 .hasMessageContainingAll("SET LOGGED", "is not a table", "does not exist", "\"weight\"", "\"id\"")
                 .hasMessageNotContaining("shelf");
     }
@@ -130,8 +130,8 @@ class CatalogTest {
                 ALTER TYPE pair ADD ATTRIBUTE y int | "p" has a type whose labels
                 ALTER TABLE t ALTER a TYPE int USING a * 100 | rewritten
                 ALTER TABLE t ALTER v TYPE text USING upper(v) | rewritten
-                ALTER TABLE t RENAME c TO d | "d" has a new name
-                ALTER TABLE t RENAME d TO c | "c" has an earlier name
+                ALTER TABLE t RENAME v TO d | "d" has a new name
+                ALTER TABLE t RENAME d TO v | "v" has an earlier name
                 ALTER TABLE t ADD b int | "b" was replaced
                 ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id, a) | its primary key is now "id", "a"
                 ALTER PUBLICATION ibid_shop DROP TABLE t; ALTER PUBLICATION ibid_shop ADD TABLE t | for a time""".lines().toList()) {

@@ -21,24 +21,25 @@ class ColumnHistoryTest {
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            {}; a token                                                     | ""
-            {}; a; a b token                                                | token EXPOSED
-            {}; a; a token; {'allow':'token'}                               | ""
-            {}; a; a token; {'omit':'a'}                                    | a OMITTED, token EXPOSED
-            {'omit':[]}; a token                                            | ""
-            {'omit':[]}; a; a b token has_token? token_count                | token HELD_BACK
-            {'omit':[]}; a; a token; a b                                    | b HELD_BACK
-            {'omit':[]}; a; a token; {}                                     | token HELD_BACK
-            {'omit':[]}; a; a token; {'omit':'token'}; {'omit':[]}          | token HELD_BACK
-            {'omit':[]}; a; a token; {'allow':'token'}; {'omit':[]}         | ""
-            {'omit':[]}; a; a token; {'readOnlyColumns':'token'}            | ""
-            {'omit':[]}; a; a token; NEW token a                            | token HELD_BACK
-            {'omit':[]}; a; a token; NEW b a                                | b HELD_BACK
-            {'omit':[]}; a b; a token                                       | token HELD_BACK
-            {'omit':[]}; a token; a push_token                              | ""
-            {'omit':[]}; a token; a -; a - token                            | ""
-            {'omit':[]}; token; token token_new; -  token_new; - token      | ""
-            {'omit':'pay'}; pay; pay newPay payment pay_changed_at          | pay OMITTED, newPay HELD_BACK
+            {}; a token                                                     | token EXPOSED
+            {'allow':'token'}; a token                                      | ""
+            {}; a has_token? token_count                                    | ""
+            {}; a; a b token                                                | b HELD_BACK, token HELD_BACK
+            {}; a; a b; {'allow':'b'}                                       | ""
+            {}; a; a b; {'allow':'b'}; {}                                   | ""
+            {}; a; a b; a c                                                 | c HELD_BACK
+            {}; a; a b; {'omit':'a'}                                        | a OMITTED, b HELD_BACK
+            {}; a; a b; {'omit':'b'}; {}                                    | b HELD_BACK
+            {}; a; a b; {'readOnlyColumns':'b'}                             | ""
+            {}; a; a b; NEW b a                                             | b HELD_BACK
+            {}; a; a b; NEW c a                                             | c HELD_BACK
+            {}; a b; a c                                                    | ""
+            {}; a b; a token                                                | token HELD_BACK
+            {'allow':'token'}; a token; a push_token                        | ""
+            {}; a b; a -; a - b                                             | ""
+            {}; a; a a_new; - a                                             | ""
+            {}; a; a a_new; a_old a                                         | ""
+            {}; a; a token; - a                                             | a HELD_BACK
             {'omit':'pay'}; pay; pay pay_new; - pay                         | pay OMITTED
             {'omit':'pay'}; pay; pay_old pay                                | pay_old HELD_BACK, pay OMITTED
             {'omit':'pay'}; pay a; a pay                                    | a HELD_BACK, pay OMITTED
@@ -48,19 +49,19 @@ class ColumnHistoryTest {
             {'omit':'pay'}; pay a; wage a; {'omit':'wage'}; NEW pay a       | pay OMITTED
             {'omit':'pay'}; - pay a; - wage a; wage a                       | wage OMITTED
             {'omit':'pay'}; pay a; - a wage; {}                             | wage HELD_BACK
-            {'omit':'pay'}; pay a; - a; {}; - a pay b                       | pay HELD_BACK
-            {'omit':'password'}; password; {}                               | ""
-            {'omit':'born'}; born?; born? born_utc? is_born?                | born OMITTED, born_utc HELD_BACK
+            {'omit':'pay'}; pay a; - a; {}; - a pay                         | pay HELD_BACK
+            {'omit':'pay'}; pay; {}                                         | ""
+            {'omit':'password'}; password; {}                               | password EXPOSED
             {'columns':'a'}; a b; a b c                                     | b OMITTED, c UNLISTED
             {'columns':'a'}; a; a a_new; - a                                | ""
-            {'columns':'a'}; a; a b token; {}                               | token HELD_BACK
+            {'columns':'a'}; a; a b; {}                                     | b HELD_BACK
             {'columns':'a'}; a; a token; {'columns':['a','token']}          | ""
             {'columns':'a'}; id! a; - a token!                              | token HELD_BACK
-            {}; a+ pay~; a+ pay~ token+                                     | pay UNPUBLISHED
-            {}; a+ pay~; a+ pay+                                            | ""
+            {}; a+ pay~; a+ pay~ b+                                         | pay UNPUBLISHED, b HELD_BACK
+            {}; a+ pay~; a+ pay+                                            | pay HELD_BACK
             {}; a+ pay~; a pay                                              | pay HELD_BACK
             """)
-    void a_new_secret_syncs_only_if_it_is_asked_for(String steps, String expected) {
+    void a_new_column_syncs_only_if_it_is_asked_for(String steps, String expected) {
         TableChoice options = options("{}");
         List<CatalogColumn> columns = List.of();
         ColumnHistory history = ColumnHistory.NONE;
@@ -84,8 +85,8 @@ class ColumnHistoryTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            {}             | 'columns':{'token':[1]}                                                             | token jwt   | jwt EXPOSED                |
-            {'omit':'pay'} | 'columns':{'token':[1]},'names':{'token':1,'pay':2,'wage':2},'formerNames':['pay']  | token wage jwt | wage OMITTED, jwt HELD_BACK |
+            {}             | 'columns':{'token':[1]}                                                             | token jwt   | token EXPOSED, jwt HELD_BACK |
+            {'omit':'pay'} | 'columns':{'token':[1]},'names':{'token':1,'pay':2,'wage':2},'formerNames':['pay']  | token wage jwt | token EXPOSED, wage OMITTED, jwt HELD_BACK |
             {'omit':'pin'} | 'columns':{'pin_new':[2]},'names':{'pin':2,'pin_new':2},'formerNames':['pin_new']   | - pin       | pin OMITTED                | pin_new
             {}             | 'columns':{'a':[1]},'names':{'a':1,'pay':2}                                         | a pay       | pay HELD_BACK              |
             """)
@@ -116,8 +117,6 @@ class ColumnHistoryTest {
         assertThat(List.of(
                         "secretary", "shipping", "pinned", "token_type", "postal_code", "sort_key", "2", "tokenizer"))
                 .noneMatch(SecretNames::looksSecret);
-        assertThat(List.of("iban2", "ibannew", "NewIBAN", "ibans", "payout_iban", "iban_v2"))
-                .allMatch(name -> SecretNames.resembles(name, "iban_encrypted"));
     }
 
     @Test

@@ -59,7 +59,7 @@ public final class ConnectedStore implements AutoCloseable {
     public void close() {
         try (OpenDatabase closedStore = store;
                 Connectors closedConnectors = connectors) {
-            connectors.delete("shop", false);
+            connectors.delete("shop", true);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -82,4 +82,20 @@ class ConnectorSettingsTest {
         assertThat(TableName.parse("a".repeat(63)).table()).hasSize(63);
         assertThatThrownBy(() -> TableName.parse("a".repeat(64))).hasMessageContaining("63 bytes");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "db.example/shop, ?sslmode=verify-full",
+        "10.0.0.7/shop?ssl=true, &sslmode=verify-full",
+        "127.0.0.1.example/shop, ?sslmode=verify-full",
+        "db.example/shop?sslmode=prefer, ''",
+        "localhost/shop, ''",
+        "127.0.0.1:5433/shop, ''",
+        "[::1]/shop, ''"
+    })
+    void a_new_address_beyond_loopback_verifies_the_server_by_default(String place, String added) {
+        String url = "postgresql://ibid@" + place;
+        Address address = new Address(new Fields(Value.Struct.EMPTY.with("postgres", Value.of(url))));
+        assertThat(address.urlWithSafeDefault()).isEqualTo(url + added);
+    }
 }

@@ -53,7 +53,7 @@ class SetupSqlTest {
         setUp(ann, "other", "a");
 
         try (Connection connection = settings("b").connect()) {
-            assertThat(Catalog.check(connection, settings("b"))).hasSize(1);
+            assertThat(Catalog.check(connection, settings("b"), true)).hasSize(1);
         }
     }
 
@@ -105,11 +105,11 @@ class SetupSqlTest {
                 .containsExactly("SELECT ON TABLE auth.secrets");
 
         try (Connection connection = settings("a").connect()) {
-            assertThat(Catalog.check(connection, settings("a"))).hasSize(1);
+            assertThat(Catalog.check(connection, settings("a"), true)).hasSize(1);
             Sql.execute(connection, SearchPath.USUAL + "; INSERT INTO a (note) VALUES ('of somebody')");
             assertThat(Sql.strings(connection, "SELECT note FROM a")).containsExactly("of somebody");
             database.execute("CREATE POLICY narrow ON a AS RESTRICTIVE USING (id > 5)");
-            assertThatThrownBy(() -> Catalog.check(connection, settings("a")))
+            assertThatThrownBy(() -> Catalog.check(connection, settings("a"), true))
                     .hasMessageContaining("row-level security");
         }
     }
@@ -154,7 +154,7 @@ class SetupSqlTest {
                 INSERT INTO a (id, note) VALUES (1, 'Tea');""");
         setUp(ann, "shop", "a");
         try (Connection connection = settings("a").connect()) {
-            Table table = Catalog.check(connection, settings("a")).getFirst();
+            Table table = Catalog.check(connection, settings("a"), true).getFirst();
             assertThat(TableReader.find(connection, table, List.of(Value.of(1)))
                             .getFirst()
                             .fields())

@@ -101,7 +101,7 @@ public final class TestDatabase implements BeforeEachCallback, AfterEachCallback
     public List<Table> setUp(String... tables) throws SQLException {
         postgres.sql(name, LocalPostgres.asPlainOwner(SetupSql.of("shop", name, List.of(tables), List.of())));
         settings = ConnectorSettings.parse(new Fields(request(tables)));
-        return Catalog.check(connect(), settings);
+        return Catalog.check(connect(), settings, true);
     }
 
     public ConnectorSettings settings() {

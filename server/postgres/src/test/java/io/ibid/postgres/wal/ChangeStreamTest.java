@@ -49,12 +49,13 @@ class ChangeStreamTest {
                 CREATE TABLE t (body text, id int PRIMARY KEY, n int DEFAULT 7); ALTER TABLE t ALTER body SET STORAGE EXTERNAL""");
         database.execute("ALTER TABLE t REPLICA IDENTITY FULL"); // on version 18 the setup removes it
         database.execute("INSERT INTO t VALUES ('" + LARGE + "', 1); UPDATE t SET n = NULL; UPDATE t SET id = 2");
-        database.execute("ALTER TABLE t DROP body, ADD at timestamptz; UPDATE t SET at = '2026-03-15 12:00+02'");
-        database.execute("DELETE FROM t");
 
         String updated = "{\"n\":null,\"body\":\"" + LARGE + "\"}";
         assertThat(nextRows(stream))
                 .containsExactly(row(1, updated.replace("null", "7")), row(1, updated), deleted(1), row(2, updated));
+
+        database.execute("ALTER TABLE t DROP body, ADD at timestamptz; UPDATE t SET at = '2026-03-15 12:00+02'");
+        database.execute("DELETE FROM t");
         assertThat(nextRows(stream)).containsExactly(row(2, "{\"n\":null,\"at\":\"2026-03-15T10:00:00.000Z\"}"));
         assertThat(nextRows(stream)).containsExactly(deleted(2));
     }

@@ -75,8 +75,8 @@ function Missing({ tables }) {
 function NewColumns({ columns }) {
   const needsDecision = columns.some(({ state }) => state !== 'unlisted');
   return html`
-    <${Notice} tone=${needsDecision ? 'warning' : undefined} title=${plural(columns.length, 'new column')}>
-      ${columns.map(({ column, message, remedy }) => html`<p key=${column}>After a migration, ${message}. ${remedy}</p>`)}
+    <${Notice} tone=${needsDecision ? 'warning' : undefined} title=${plural(columns.length, 'undecided column')}>
+      ${columns.map(({ column, message, remedy }) => html`<p key=${column}>In PostgreSQL, ${message}. ${remedy}</p>`)}
     <//>
   `;
 }
@@ -179,7 +179,7 @@ function Connector({ connector, onChanged }) {
     <${RemoveButton}
       label="Delete ${name}"
       title="Delete the connector ${name}?"
-      message="Rows and documents stay, but no longer sync. Changes that wait for PostgreSQL never reach it."
+      message="Rows and documents stay, but no longer sync. PostgreSQL must have confirmed all changes."
       action="Delete connector"
       done="Deleted the connector ${name}"
       onConfirm=${() => request(pathOf(connector), { method: 'DELETE' })}
