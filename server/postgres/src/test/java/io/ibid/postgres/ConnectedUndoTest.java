@@ -9,7 +9,6 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.postgres.table.SetupSql;
 import io.ibid.postgres.table.TableChoice;
-import io.ibid.postgres.wal.Slots;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.server.feed.Connector;
@@ -339,7 +338,7 @@ class ConnectedUndoTest extends ConnectorFixture {
         assertThat(rows("stock")).containsExactly("(1,100,office)", "(2,100,b)");
 
         connectors.close();
-        Slots.drop(sql, sql("SELECT slot_name FROM pg_replication_slots").getFirst());
+        sql("DELETE FROM ibid.positions");
         connectors = new Connectors(database, () -> allowed);
         awaitState(Connector.State.HALTED);
         assertRefused("", "is halted");

@@ -345,6 +345,8 @@ class RollbackTest extends BacklogFixture {
     @EnumSource
     void after_a_lost_slot_only_overwritten_work_is_listed(Connector.Keep keep) throws Exception {
         Slots.drop(sql, running.slot());
+        // After a failover to a server without the slot, the operator chooses the side.
+        running.store().configuration().storeTimeline("before the failover");
         sell(1, 7);
         write("UPDATE stock SET note = 'till' WHERE _id < 3");
         sql("UPDATE stock SET note = 'office' WHERE id > 1; UPDATE stock SET shelf = 98 WHERE id = 1");
