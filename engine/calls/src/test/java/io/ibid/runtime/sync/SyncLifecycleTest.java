@@ -399,6 +399,7 @@ class SyncLifecycleTest {
     void watches_do_not_wake_an_idle_device_without_a_login() {
         open(SERVER, ports);
         List.of("auth.observe", "sync.observe", "transports.observe").forEach(this::call);
+        device.advance(10_000); // the first opening records that the store has a server
         VirtualDevice unwatched = new VirtualDevice(Value.Struct.EMPTY);
         unwatched.advance(device.monotonicMs());
 

@@ -22,14 +22,14 @@ import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server whose options name neither a token nor a provider. */
-class DefaultTokenTest {
+class GeneratedTokenTest {
     private static final String PROVIDERS = "/api/v5/auth/providers";
 
     private final TestDevice device = new TestDevice();
     private final OpenDatabase peer = OpenDatabase.open(DatabaseOptions.peer(null, "demo"));
     private RealServer server;
 
-    DefaultTokenTest() throws Exception {}
+    GeneratedTokenTest() throws Exception {}
 
     @BeforeEach
     void start(@TempDir Path data) {
