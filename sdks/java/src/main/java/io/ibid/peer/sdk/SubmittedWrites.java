@@ -46,6 +46,9 @@ public final class SubmittedWrites {
 
     private int further;
 
+    /** The failed writes whose outcome is being passed on. The exit waits for them, or their failure is never logged. */
+    private int reporting;
+
     /** The time from which a write is late, unless an earlier one is pending; null until the JVM exits. */
     private @Nullable Long cutoffNs;
 
@@ -87,8 +90,15 @@ public final class SubmittedWrites {
         return outcome -> {
             WriteKind kind = begin();
             BiConsumer<@Nullable T, @Nullable Throwable> ended = (result, failure) -> {
-                end(kind); // first, so that a close that follows the outcome finds nothing unfinished
-                outcome.accept(result, failure);
+                boolean isReported = failure != null && kind != WriteKind.LATE;
+                end(kind, isReported); // first, so that a close that follows the outcome finds nothing unfinished
+                try {
+                    outcome.accept(result, failure);
+                } finally {
+                    if (isReported) {
+                        endReport();
+                    }
+                }
             };
             Work.start(write, ended);
         };
@@ -116,8 +126,14 @@ public final class SubmittedWrites {
         return WriteKind.LATE;
     }
 
-    private synchronized void end(WriteKind kind) {
+    private synchronized void endReport() {
+        reporting--;
+        notifyAll();
+    }
+
+    private synchronized void end(WriteKind kind, boolean isReported) {
         pending--;
+        reporting += isReported ? 1 : 0;
         switch (kind) {
             case EARLIER -> {
                 earlier--;
@@ -176,7 +192,7 @@ public final class SubmittedWrites {
     /** Returns how much longer the exit that began at this time must wait. Requires the lock. */
     private long waitNs(long startNs) {
         long nowNs = System.nanoTime();
-        if (earlier + further > 0) {
+        if (earlier + further + reporting > 0) {
             return startNs + TimeUnit.MILLISECONDS.toNanos(CLOSE_DRAIN_MS.value()) - nowNs;
         }
         return hasLateWrites ? 0 : quietAtNs - nowNs;
