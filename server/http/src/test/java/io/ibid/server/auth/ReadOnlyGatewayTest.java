@@ -107,6 +107,7 @@ final class ReadOnlyGatewayTest {
                                 rows(app, "SELECT * FROM system:sync_diagnosis WHERE cause != 'server_unreachable'"))
                         .isEmpty());
 
+        rows(gateway, "ALTER SYSTEM SET forbidden_writes = 'WARN'"); // as a modified app would
         rows(gateway, "UPDATE menu SET price = 0");
         Wait.until(() -> rows(gateway, "SELECT * FROM system:sync_degradations").size() == 2);
         assertThat(rows(kitchen, MENU)).containsExactly("{\"_id\":\"tea\",\"price\":3}");
