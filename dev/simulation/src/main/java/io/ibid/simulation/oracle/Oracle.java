@@ -1,5 +1,6 @@
 package io.ibid.simulation.oracle;
 
+import io.ibid.core.crdt.LocalSeed;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
@@ -743,7 +744,8 @@ public final class Oracle {
                 : List.of();
         BiPredicate<DocumentKey, PeerView.Version> guaranteed = (key, had) -> {
             Record own = Guarantees.selectsByKind(queries, key.collection()) ? state.record(key) : null;
-            return Guarantees.isWanted(queries, key, had.kind(), own)
+            // A forbidden INITIAL document stays on its device, also under a later login (delivery.md).
+            return !LocalSeed.is(had.vv()) && Guarantees.isWanted(queries, key, had.kind(), own)
                     && shares.count(
                             invariant,
                             !shown(receiver).gaps.isLost(key)
@@ -849,7 +851,7 @@ public final class Oracle {
      */
     private boolean isChecked(int sender, int receiver, Record has, Published state) {
         Record gets = state.record(has.key());
-        if (!guarantees.user(receiver).rights().mayRead(has.key()) || !guarantees.wants(receiver, has, gets)) {
+        if (has.isLocalSeed() || !guarantees.user(receiver).rights().mayRead(has.key()) || !guarantees.wants(receiver, has, gets)) {
             return false;
         }
         boolean mayBePurged = has.isTombstone() && guarantees.isOutlived(has.key()) && gets == null;
@@ -869,7 +871,7 @@ public final class Oracle {
         PeerView has = shown(owner);
         long position = position(state, sender);
         return has.history.keySet().stream()
-                .filter(key -> has.at(key, position).vv().equals(has.latest(key)))
+                .filter(key -> has.at(key, position).vv().equals(has.latest(key)) && !LocalSeed.is(has.latest(key)))
                 .filter(key -> {
                     Record own = state.record(key);
                     Value kind = own == null ? has.at(key, position).kind() : Value.MISSING;
