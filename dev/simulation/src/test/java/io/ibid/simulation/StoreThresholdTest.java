@@ -445,10 +445,12 @@ class StoreThresholdTest {
             withStore(store -> {
                 store.write(IndexWork.create(store.head(), index("a", "b"), false));
                 store.write(IndexWork.next(store.head(), Integer.MAX_VALUE));
-                commit(store, "INSERT INTO c DOCUMENTS ({'_id': 1, 'a': 7, 'b': 7}), ({'_id': 2, 'a': 7, 'b': 7})");
+                commit(
+                        store,
+                        "INSERT INTO c DOCUMENTS ({'_id': 1, 'a': true, 'b': true}), ({'_id': 2, 'a': true, 'b': true})");
                 commit(store, "UPDATE c APPLY a INCREMENT BY 1", "UPDATE c APPLY b INCREMENT BY 1 WHERE _id = 2");
                 for (String condition :
-                        List.of("(a REGISTER) USE INDEX 'i' WHERE a = 7", "(a COUNTER) USE INDEX 'i' WHERE a = 1")) {
+                        List.of("(a REGISTER) USE INDEX 'i' WHERE a = true", "(a COUNTER) USE INDEX 'i' WHERE a = 1")) {
                     assertThat(execute(begin(store), "SELECT _id FROM COLLECTION c " + condition))
                             .hasSize(2);
                 }

@@ -1,11 +1,11 @@
 package io.ibid.simulation.oracle;
 
-import io.ibid.core.crdt.LocalSeed;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.crdt.LocalSeed;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
@@ -745,7 +745,8 @@ public final class Oracle {
         BiPredicate<DocumentKey, PeerView.Version> guaranteed = (key, had) -> {
             Record own = Guarantees.selectsByKind(queries, key.collection()) ? state.record(key) : null;
             // A forbidden INITIAL document stays on its device, also under a later login (delivery.md).
-            return !LocalSeed.is(had.vv()) && Guarantees.isWanted(queries, key, had.kind(), own)
+            return !LocalSeed.is(had.vv())
+                    && Guarantees.isWanted(queries, key, had.kind(), own)
                     && shares.count(
                             invariant,
                             !shown(receiver).gaps.isLost(key)
@@ -851,7 +852,9 @@ public final class Oracle {
      */
     private boolean isChecked(int sender, int receiver, Record has, Published state) {
         Record gets = state.record(has.key());
-        if (has.isLocalSeed() || !guarantees.user(receiver).rights().mayRead(has.key()) || !guarantees.wants(receiver, has, gets)) {
+        if (has.isLocalSeed()
+                || !guarantees.user(receiver).rights().mayRead(has.key())
+                || !guarantees.wants(receiver, has, gets)) {
             return false;
         }
         boolean mayBePurged = has.isTombstone() && guarantees.isOutlived(has.key()) && gets == null;
