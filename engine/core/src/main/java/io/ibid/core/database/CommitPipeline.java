@@ -186,10 +186,20 @@ final class CommitPipeline {
                 unfinished++;
                 finish(entry, entry.decided);
             } catch (RuntimeException | AssertionError broken) {
-                // The host stops the database, and no later task would answer these writers.
-                Decided unconfirmed = new Decided.Failed(new UnconfirmedWriteException(broken));
-                group.subList(unfinished, group.size()).forEach(waiting -> finish(waiting, unconfirmed));
+                abandon(group.subList(unfinished, group.size()), broken);
                 throw broken;
+            }
+        }
+    }
+
+    /** The host stops the database, so no later task would answer these writers. None of them may hide the cause. */
+    private void abandon(List<Entry> waiting, Throwable cause) {
+        Decided unconfirmed = new Decided.Failed(new UnconfirmedWriteException(cause));
+        for (Entry entry : waiting) {
+            try {
+                finish(entry, unconfirmed);
+            } catch (RuntimeException | AssertionError further) {
+                cause.addSuppressed(further);
             }
         }
     }
