@@ -22,7 +22,7 @@ public final class Storable {
     static Value of(Value value, @Nullable Path path) {
         String below = find(value, path == null ? 0 : path.depth(), number -> !Double.isFinite(number));
         if (below != null) {
-            String field = path == null ? below.replaceFirst("^\\.", "") : path + below;
+            String field = path != null ? path + below : below.substring(below.startsWith(".") ? 1 : 0);
             throw new IbidException(
                     ErrorCode.QUERY_ARGUMENTS_INVALID,
                     "The field `" + field + "` cannot be stored: it is NaN or an infinity. Pass null or a string");
