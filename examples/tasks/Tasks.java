@@ -20,9 +20,8 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
 /**
- * A to-do list that several terminals share. Each terminal stores the whole list, works offline too, and shows the
- * others' changes as soon as they arrive. A removed task is only marked, so it stays removed if another user ticks it
- * off at the same time.
+ * A to-do list that several terminals share. Each stores the whole list, works offline too, and shows the others'
+ * changes as soon as they arrive. A removed task is only marked, so that a new title can bring it back.
  */
 public final class Tasks {
     private static final String HELP = "add TEXT · edit N · done N · undo N · remove N · list · quit";
@@ -170,13 +169,11 @@ public final class Tasks {
     private void edit(Task read) {
         String title = ask("Title", read.title());
         boolean done = ask("Done", read.done() ? "yes" : "no").matches("(?i)y(es)?");
-        Task edited = new Task(read._id(), title, done);
+        Map<String, Object> form = Map.of("read", read, "edited", new Task(read._id(), title, done), "id", read._id());
         // A new title brings back a task that somebody has removed meanwhile.
         String keep = title.equals(read.title()) ? "" : " SET deleted = false";
         try {
-            ditto.store.execute(
-                    "UPDATE tasks APPLY CHANGES FROM :read TO :edited" + keep + " WHERE _id = :id",
-                    Map.of("read", read, "edited", edited, "id", read._id()));
+            ditto.store.execute("UPDATE tasks APPLY CHANGES FROM :read TO :edited" + keep + " WHERE _id = :id", form);
         } catch (DittoException failure) {
             reader.printAbove("\"" + title + "\" was not saved: " + failure.getMessage());
         }
@@ -189,9 +186,8 @@ public final class Tasks {
     }
 
     private void change(String number, String field, boolean value) {
-        Task task = task(number);
-        ditto.store.execute(
-                "UPDATE tasks SET " + field + " = :value WHERE _id = :id", Map.of("value", value, "id", task._id()));
+        Map<String, Object> arguments = Map.of("value", value, "id", task(number)._id());
+        ditto.store.execute("UPDATE tasks SET " + field + " = :value WHERE _id = :id", arguments);
     }
 
     private synchronized Task task(String number) {
