@@ -208,6 +208,7 @@ class BackupCommandsTest {
                 restore("1.backup", "data");
                 writeBeforeDevicesReturn(round, early, late);
                 try (Served restored = new Served("data")) {
+                    succeeded(remote(KEY, "hold", "release"));
                     Wait.until(() -> inSync(restored.database, one, two) && has(restored.database, late));
                     Wait.until(() -> hasRevocation(restored.database));
                     assertBalanced(restored.database);
@@ -334,6 +335,7 @@ class BackupCommandsTest {
         for (String file : List.of("all", "stopped")) {
             restore(file, "from-" + file);
             try (Served restored = new Served("from-" + file)) {
+                succeeded(remote(KEY, "hold", "release"));
                 assertThat(succeeded(remote(admin, "dql", "SHOW tombstone_ttl_hours", "--database", "shop")))
                         .contains("77");
             }

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands that use HTTP, against a mock server. */
 class HttpCommandsTest {
+    private static final String IMPORTING = "/*+ {\"#undeclared\": true, \"#restart_counters\": true} */ ";
+
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
     private FakeServer server;
@@ -140,7 +142,7 @@ class HttpCommandsTest {
         assertThat(server.requests).hasSize(3);
         Value.Struct last = server.requests.get(2);
         assertThat(last.get("statement"))
-                .isEqualTo(Value.of(UNDECLARED + "INSERT INTO `my ``cars``` DOCUMENTS (:documents)"));
+                .isEqualTo(Value.of(IMPORTING + "INSERT INTO `my ``cars``` DOCUMENTS (:documents)"));
         assertThat(((Value.Array) ((Value.Struct) last.get("args")).get("documents")).elements())
                 .hasSize(201);
         assertThat(out.toString()).startsWith("imported 3 documents into my `cars`, 1,198 existed already");
@@ -155,7 +157,7 @@ class HttpCommandsTest {
                 .isZero();
         assertThat(server.requests).hasSize(2);
         assertThat(server.requests.get(0).get("statement"))
-                .isEqualTo(Value.of(UNDECLARED + "INSERT INTO `c` DOCUMENTS (:documents) ON ID CONFLICT DO UPDATE"));
+                .isEqualTo(Value.of(IMPORTING + "INSERT INTO `c` DOCUMENTS (:documents) ON ID CONFLICT DO UPDATE"));
     }
 
     @Test

@@ -100,7 +100,7 @@ class UndoCommandTest {
             assertThat(undo(0, "--from " + mistake)).contains("server", "products", "several origins");
             assertThat(undo(1, span + " --apply")).contains("nothing was undone", "--origin");
             assertThat(undo(0, span + " --origin server")).contains("products: 2 restored", "nothing is written yet");
-            assertThat(products(server.database)).containsExactly("{\"_id\":1,\"price\":4}");
+            assertThat(products(server.database)).isEmpty();
             assertThat(undo(0, span + " --origin server --apply")).contains("undone in 2 documents");
 
             c.sync().start(List.of(), server.database.sync().listening());
