@@ -130,10 +130,8 @@ public final class Tasks {
         StringBuilder text = new StringBuilder(shown.isEmpty() ? "(nothing to do)" : "");
         for (int i = 0; i < shown.size(); i++) {
             Task task = shown.get(i);
-            text.append(i == 0 ? "" : "\n")
-                    .append(i + 1)
-                    .append(task.done() ? " [x] " : " [ ] ")
-                    .append(task.title());
+            text.append(i == 0 ? "" : "\n").append(i + 1);
+            text.append(task.done() ? " [x] " : " [ ] ").append(task.title());
         }
         reader.printAbove(text.toString());
     }
@@ -186,7 +184,8 @@ public final class Tasks {
     }
 
     private void change(String number, String field, boolean value) {
-        Map<String, Object> arguments = Map.of("value", value, "id", task(number)._id());
+        Map<String, Object> arguments =
+                Map.of("value", value, "id", task(number)._id());
         ditto.store.execute("UPDATE tasks SET " + field + " = :value WHERE _id = :id", arguments);
     }
 
