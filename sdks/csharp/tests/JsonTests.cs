@@ -76,7 +76,8 @@ internal sealed class JsonTests : Fixture
         // The serializer would write the properties of a BigInteger, and the numbers of a segment.
         await Compare(new BigInteger(7), "7");
         Equal("""["AQ==",{"v":"AQ=="}]""", await Stored(new object[] { new ArraySegment<byte>([1]), new Box<ArraySegment<byte>>(new([1])) }));
-        await Throws<DittoQueryArgumentsInvalidException>(() => Stored(new Box<double>(double.NaN)), "NaN");
+        await Throws<DittoQueryArgumentsInvalidException>(
+            () => Store.ExecuteAsync("INSERT INTO cars DOCUMENTS (:car)", new() { ["car"] = new Box<double>(double.NaN) }), "NaN");
         // Bare pairs of a string and an object are a document, so that a filtered row is one too.
         Equal("""{"a":1}""", await Stored(new Document { ["a"] = 1, ["b"] = 2 }.Where(pair => pair.Key == "a")));
     }
