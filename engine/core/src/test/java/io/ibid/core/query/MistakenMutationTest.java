@@ -52,6 +52,13 @@ class MistakenMutationTest {
             DELETE FROM bills WHERE _id NOT IN array_concat(:numbers, :empty)               | excludes nothing
             DELETE FROM bills WHERE "job" != 'j1'                                           | does not test the field job
             DELETE FROM bills WHERE "job" NOT IN :keep                                      | does not test the field job
+            DELETE FROM bills WHERE NOT contains("job", 'j1')                               | does not test the field job
+            DELETE FROM bills WHERE upper(lower("job")) != 'J1'                             | does not test the field job
+            DELETE FROM bills WHERE job IN (SELECT _id FROM jobs WHERE "active" != 'x')     | does not test the field active
+            DELETE FROM bills WHERE NOT (ANY k IN [:keep] SATISFIES k = _id END)            | excludes nothing
+            DELETE FROM bills WHERE NOT (ANY k IN :numbers SATISFIES _id = k END)           | excludes nothing
+            DELETE FROM bills WHERE job IN (SELECT _id FROM jobs WHERE _id NOT IN (['j1'])) | without parentheses
+            DELETE FROM bills WHERE job IN (SELECT _id FROM jobs WHERE _id NOT IN :numbers) | pass values such as "j1"
             EVICT FROM bills WHERE "owner" IS NOT NULL                                      | write the name without quotes
             UPDATE bills SET total = 0 WHERE 'due' > :five                                  | write the name without quotes
             UPDATE bills SET total = CASE WHEN tip > 0 THEN total + tip END                 | write ELSE total
@@ -98,6 +105,9 @@ class MistakenMutationTest {
             UPDATE bills SET total = CASE WHEN tip > 0 THEN total + tip ELSE NULL END       | abc
             UPDATE bills SET paid = total = 0 AND job = 'j1'                                | abc
             DELETE FROM bills WHERE [2, 1] NOT IN (pair) OR total NOT IN (tip)              | ab
+            DELETE FROM bills WHERE NOT (ANY k IN :keep SATISFIES k = _id END)              | c
+            DELETE FROM bills WHERE job != lower('job') AND NOT contains(:five, 'job')      | abc
+            DELETE FROM bills WHERE job IN (SELECT _id FROM jobs WHERE _id NOT IN :keep)    | ac
             DELETE FROM bills WHERE _id NOT IN :empty                                       | abc
             DELETE FROM bills WHERE deletedAt IS NOT NULL AND deletedAt IS NOT MISSING      | b
             DELETE FROM bills WHERE deletedAt IS NOT NULL AND total < 30                    | b

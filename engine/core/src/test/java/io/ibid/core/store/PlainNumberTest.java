@@ -47,6 +47,33 @@ final class PlainNumberTest {
         assertThat(server.items()).isEqualTo("'100'");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"'many'", "true", "[1]", "{'a':1}"})
+    void an_increment_of_another_value_fails(String value) {
+        server.insert(value);
+        assertThatThrownBy(() -> server.run("UPDATE c APPLY items INCREMENT BY 1"))
+                .hasMessageContaining("SET it to a number");
+        assertThat(server.items()).isEqualTo(value);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"5", "'text'", "[1]"})
+    void a_nested_write_hides_no_plain_value(String value) {
+        server.insert(value);
+        assertThatThrownBy(() -> server.run("UPDATE c SET items.a = 1")).hasMessageContaining("would hide items");
+        assertThatThrownBy(() -> server.run("UPDATE c APPLY items.a.b INCREMENT BY 1"))
+                .hasMessageContaining("would hide items");
+        assertThat(server.items()).isEqualTo(value);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"null", "''", "[]"})
+    void a_nested_write_replaces_a_blank_value(String value) {
+        server.insert(value);
+        server.run("UPDATE c SET items.a = 1");
+        assertThat(server.items()).isEqualTo("{'a':1}");
+    }
+
     @Test
     void strict_mode_gives_its_number_to_the_counter_too() {
         device.insert("10");

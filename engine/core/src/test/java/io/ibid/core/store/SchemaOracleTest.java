@@ -255,8 +255,8 @@ public final class SchemaOracleTest {
                 case 0 -> "DELETE FROM c" + where;
                 case 1 -> "EVICT FROM c" + where;
                 case 2 -> "UPDATE c UNSET " + field + where;
-                case 3 -> "UPDATE c APPLY " + pick(List.of(field, "t", "m.t", "m.a")) + " INCREMENT BY 1" + where;
-                case 4 -> "UPDATE c APPLY " + field + " PN_INCREMENT BY 1.5" + where;
+                case 3 -> count(pick(List.of(field, "t", "m.t", "m.a")), "COUNTER") + " INCREMENT BY 1" + where;
+                case 4 -> count(field, "PN_COUNTER") + " PN_INCREMENT BY 1.5" + where;
                 case 7 -> "UPDATE c SET " + pick(List.of("p", "p", field)) + " = " + TOKEN + where;
                 case 5 -> "UPDATE COLLECTION c (" + field + " REGISTER) SET " + field + " = " + value(2) + where;
                 case 6 -> "UPDATE c SET " + field + " = " + value(2) + where;
@@ -269,10 +269,18 @@ public final class SchemaOracleTest {
             try {
                 writer.run(transaction, text, Value.NULL);
             } catch (IbidException refusal) {
-                // Without a declaration, a stored counter or list decides what fits.
-                assertThat(refusal.getMessage()).containsAnyOf("COUNTER, which cannot", "needs a string _id");
+                // Without a declaration, the stored value decides what fits.
+                assertThat(refusal.getMessage())
+                        .containsAnyOf("COUNTER, which cannot", "needs a string _id", "would hide", "start from 0");
                 transaction.rollbackToSavepoint();
             }
+        }
+
+        /** Only a declared counter hides a value of another type. */
+        private String count(String path, String type) {
+            String declared =
+                    path.startsWith("m.") ? "m MAP (" + path.substring(2) + " " + type + ")" : path + " " + type;
+            return (random.nextBoolean() ? "UPDATE c" : "UPDATE COLLECTION c (" + declared + ")") + " APPLY " + path;
         }
 
         private String document(String id) {

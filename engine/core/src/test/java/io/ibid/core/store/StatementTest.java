@@ -85,7 +85,7 @@ class StatementTest {
         assertThat(x()).isEqualTo("{\"pn\":1}");
         assertThat(run("SELECT pn FROM COLLECTION c (pn PN_COUNTER)")).isEqualTo("{\"pn\":8}");
         run("INSERT INTO COLLECTION o2 (obj REGISTER) DOCUMENTS ({'_id':'x','obj':{'a':1,'b':2}})");
-        run("UPDATE o2 SET obj.a = 11");
+        run("UPDATE COLLECTION o2 (obj MAP) SET obj.a = 11");
         assertThat(run("SELECT obj FROM o2")).isEqualTo("{\"obj\":{\"a\":11}}");
         assertThat(run("SELECT obj FROM COLLECTION o2 (obj REGISTER)")).isEqualTo("{\"obj\":{\"a\":1,\"b\":2}}");
     }

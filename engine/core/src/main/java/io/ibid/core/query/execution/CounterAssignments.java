@@ -13,6 +13,7 @@ import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.function.Arithmetic;
 import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.preparation.ValueOrigins;
+import io.ibid.core.query.preparation.WriteCheck;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Trees;
 import io.ibid.core.value.FieldType;
@@ -67,11 +68,12 @@ record CounterAssignments(Typing typing, Value.Struct arguments, Scope scope) {
         if (stored == null) {
             return modification;
         }
-        if (stored.field(path) instanceof Value.Text(String text) && isNumeral(text)) {
+        Value count = stored.field(path);
+        if (!Arithmetic.isNumber(count) && !LostValues.isBlank(count)) {
             throw new IbidException(
                     ErrorCode.QUERY_EVALUATION,
-                    path + " is the string \"" + text
-                            + "\", so the increment would start from 0. SET it to a number first");
+                    path + " is " + WriteCheck.shown(count)
+                            + ", so the increment would start from 0. SET it to a number first");
         }
         FieldType type = stored.typeAt(path);
         if (modification instanceof Modification.PnIncrement increment && type == FieldType.COUNTER) {
@@ -84,15 +86,10 @@ record CounterAssignments(Typing typing, Value.Struct arguments, Scope scope) {
                             + ". Count in whole units, such as cents");
         }
         if (modification instanceof Modification.Increment increment
-                && (type == FieldType.PN_COUNTER || isFraction(stored.field(path)))) {
+                && (type == FieldType.PN_COUNTER || isFraction(count))) {
             return new Modification.PnIncrement(path, Value.of(increment.amount()));
         }
         return modification;
-    }
-
-    private static boolean isNumeral(String text) {
-        return text.chars().anyMatch(c -> c >= '0' && c <= '9')
-                && text.chars().allMatch(c -> (c >= '0' && c <= '9') || c == '-' || c == '.');
     }
 
     private static boolean isFraction(Value value) {

@@ -74,6 +74,32 @@ final class LostValues {
         }
     }
 
+    /**
+     * Checks a change of a nested field. Its undeclared parents become maps, each of which would hide a value of another
+     * type.
+     */
+    void checkParents(Path path, Supplier<@Nullable Row> document) {
+        for (int depth = 1; depth < path.depth(); depth++) {
+            Path parent = new Path(path.keys().subList(0, depth));
+            Row row = typing.followsStoredType(parent) ? document.get() : null;
+            FieldType type = row == null ? null : row.typeAt(parent);
+            if (row != null && type != null && type != FieldType.MAP && !isBlank(row.field(parent))) {
+                throw new IbidException(
+                        ErrorCode.QUERY_EVALUATION,
+                        "The write of " + path + " would hide " + parent + " in the document " + Json.write(row.id())
+                                + ", which is no MAP, but a " + type + ". Declare " + parent + " as " + type
+                                + " and assign its whole value, or UNSET it first");
+            }
+        }
+    }
+
+    static boolean isBlank(Value value) {
+        return Truth.isAbsent(value)
+                || value.equals(Value.of(""))
+                || value.equals(Value.Array.EMPTY)
+                || value.equals(Value.Struct.EMPTY);
+    }
+
     /** Checks a document that an upsert has computed since {@link #beginValue}. */
     void checkUpsert(Value.Struct document, @Nullable Row row) {
         for (int i = 0; row != null && i < document.size(); i++) {

@@ -16,7 +16,6 @@ import io.ibid.core.query.preparation.NullTests;
 import io.ibid.core.query.preparation.Program;
 import io.ibid.core.query.preparation.SelectionRisks;
 import io.ibid.core.query.preparation.SelectionRisks.Exclusion;
-import io.ibid.core.query.preparation.SelectionRisks.QuotedName;
 import io.ibid.core.query.preparation.SelectionRisks.RiskyField;
 import io.ibid.core.query.preparation.WriteCheck;
 import io.ibid.core.query.syntax.Expression;
@@ -218,7 +217,8 @@ final class SelectionCheck implements Cursor {
     private boolean hasRightType(Exclusion exclusion, Row row) {
         RiskyField field = exclusion.field();
         List<Value> values = presentElements(exclusion.values());
-        if (values.isEmpty() || !field.term().equals(selected) || selected.system()) {
+        Term term = field.term();
+        if (values.isEmpty() || term.system()) {
             return true;
         }
         // Scalars of several types may be meant, but an array or an object among them is not.
@@ -231,16 +231,22 @@ final class SelectionCheck implements Cursor {
             Value stored = Navigation.field(document, field.path());
             return doubted.stream().anyMatch(value -> isOfOneType(stored, value));
         };
-        if (Truth.isAbsent(Navigation.field(row, field.path()))) {
+        Value[] shown = {term.equals(selected) ? Navigation.field(row, field.path()) : Value.MISSING};
+        if (term.equals(selected) && Truth.isAbsent(shown[0])) {
             return false;
         }
-        if (isComparable.test(row) || anyDocument(selected, isComparable)) {
+        boolean occurs = (term.equals(selected) && isComparable.test(row))
+                || anyDocument(term, document -> {
+                    shown[0] = Truth.isAbsent(shown[0]) ? Navigation.field(document, field.path()) : shown[0];
+                    return isComparable.test(document);
+                });
+        if (occurs || Truth.isAbsent(shown[0])) {
             return true;
         }
         throw execution.error(
-                "no " + field.path() + " in " + selected.collection() + " has the type of "
+                "no " + field.path() + " in " + term.collection() + " has the type of "
                         + WriteCheck.shown(doubted.getFirst()) + ", so this list excludes nothing; pass values such as "
-                        + WriteCheck.shown(Navigation.field(row, field.path()))
+                        + WriteCheck.shown(shown[0])
                         + (sample instanceof Value.Array ? ", or write the array after IN without parentheses" : ""),
                 exclusion.values().at());
     }
@@ -264,9 +270,12 @@ final class SelectionCheck implements Cursor {
                 : List.of();
     }
 
-    private void requireNoField(QuotedName quoted, Row row) {
-        Path path = Path.of(quoted.name());
-        if (has(row, path)) {
+    private void requireNoField(RiskyField quoted, Row row) {
+        Path path = quoted.path();
+        Term term = quoted.term();
+        if (term.equals(selected)
+                ? has(row, path)
+                : isFirstRow && !term.system() && anyDocument(term, document -> has(document, path))) {
             throw execution.error(
                     "quotes make a string, so this condition does not test the field " + path
                             + "; write the name without quotes, or in backticks",

@@ -123,6 +123,9 @@ final class UpdateRun {
             Path path = pathOf(change);
             Compiled operand = change.operand();
             Modification modification;
+            if (path.depth() > 1 && change.kind() != Program.ChangeKind.UNSET) {
+                requireMapsAround(path, row, change.at());
+            }
             losses.beginValue();
             if (operand == null
                     || change.kind() != Program.ChangeKind.SET
@@ -207,6 +210,14 @@ final class UpdateRun {
             return modification;
         } catch (IbidException failure) {
             throw execution.placed(failure, operand.at());
+        }
+    }
+
+    private void requireMapsAround(Path path, Row row, int at) {
+        try {
+            losses.checkParents(path, () -> whole(row));
+        } catch (IbidException failure) {
+            throw execution.placed(failure, at);
         }
     }
 

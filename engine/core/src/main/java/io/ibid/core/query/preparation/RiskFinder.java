@@ -4,7 +4,6 @@ import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.preparation.SelectionRisks.Exclusion;
-import io.ibid.core.query.preparation.SelectionRisks.QuotedName;
 import io.ibid.core.query.preparation.SelectionRisks.RiskyField;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Expression;
@@ -26,7 +25,7 @@ final class RiskFinder {
     private final List<Term> assignedFrom = new ArrayList<>();
     private final List<RiskyField> fields = new ArrayList<>();
     private final List<Exclusion> exclusions = new ArrayList<>();
-    private final List<QuotedName> quotedNames = new ArrayList<>();
+    private final List<RiskyField> quotedNames = new ArrayList<>();
     private final List<SelectionRisks.Operand> operands = new ArrayList<>();
     private final List<Path> assigned = new ArrayList<>();
     private final List<String> variables = new ArrayList<>();
@@ -112,10 +111,11 @@ final class RiskFinder {
 
     /** @param isAbsenceSeen whether MISSING in place of the expression can have another effect than to select nothing */
     private void visit(Expression expression, Effect effect, boolean isAbsenceSeen) {
-        if (levels.size() == 1
-                && testedOperand(expression, effect) instanceof Expression.Literal(int at, Value.Text(String name))
+        Expression tested = testedOperand(expression, effect);
+        if (tested != null
+                && firstLeaf(tested) instanceof Expression.Literal(int at, Value.Text(String name))
                 && readsNoDocument(expression)) {
-            quotedNames.add(new QuotedName(at, name));
+            levels.getLast().forEach(term -> quotedNames.add(new RiskyField(at, term, Path.of(name), false)));
         }
         switch (expression) {
             case Expression.Names path -> {
@@ -137,11 +137,7 @@ final class RiskFinder {
                 visitMembership(in.operand(), in.array(), effect.reversedIf(in.negated()), isAbsenceSeen);
             case Expression.Operation operation -> visitOperation(operation, effect, isAbsenceSeen);
             case Expression.Call call -> visitCall(call, effect, isAbsenceSeen);
-            case Expression.Quantified any -> {
-                boolean isEvery = any.quantifier() == Expression.Quantifier.EVERY;
-                visit(any.loop().source(), effect.reversedIf(isEvery), isAbsenceSeen);
-                inLoop(any.loop(), () -> visit(any.condition(), effect, true));
-            }
+            case Expression.Quantified any -> visitQuantified(any, effect, isAbsenceSeen);
             case Expression.ArrayComprehension array ->
                 inLoop(array.loop(), () -> visitChildren(array, Effect.EITHER, isAbsenceSeen));
             case Expression.ObjectComprehension object ->
@@ -166,8 +162,40 @@ final class RiskFinder {
             case Expression.IsMissing missing -> missing.operand();
             case Expression.Between between -> between.operand();
             case Expression.Match match -> match.operand();
+            case Expression.Not(int at, Expression.Call call) -> call;
             default -> null;
         };
+    }
+
+    /** Returns the value that a chain of functions starts from, such as {@code a} in {@code len(lower(a))}. */
+    private static Expression firstLeaf(Expression value) {
+        return value instanceof Expression.Call call && !call.arguments().isEmpty()
+                ? firstLeaf(call.arguments().getFirst())
+                : value;
+    }
+
+    private void visitQuantified(Expression.Quantified any, Effect effect, boolean isAbsenceSeen) {
+        Expression sought = soughtElement(any);
+        if (sought != null) {
+            visitMembership(sought, any.loop().source(), effect, isAbsenceSeen);
+            return;
+        }
+        boolean isEvery = any.quantifier() == Expression.Quantifier.EVERY;
+        visit(any.loop().source(), effect.reversedIf(isEvery), isAbsenceSeen);
+        inLoop(any.loop(), () -> visit(any.condition(), effect, true));
+    }
+
+    /** Returns {@code value} for {@code ANY x IN array SATISFIES x = value END}, which means IN, and otherwise null. */
+    private static @Nullable Expression soughtElement(Expression.Quantified any) {
+        if (any.quantifier() != Expression.Quantifier.ANY
+                || !(any.condition() instanceof Expression.Operation test && test.operator() == Operator.EQUAL)) {
+            return null;
+        }
+        List<String> element = List.of(any.loop().variable());
+        if (test.left() instanceof Expression.Names left && test.right() instanceof Expression.Names right) {
+            return left.names().equals(element) ? right : right.names().equals(element) ? left : null;
+        }
+        return null;
     }
 
     private static boolean readsNoDocument(Expression written) {
@@ -194,7 +222,7 @@ final class RiskFinder {
         }
         visit(array, effect, isAbsenceSeen);
         RiskyField field = fieldOf(value, false);
-        Expression doubted = effect != Effect.WIDENS && levels.size() == 1 ? doubtedValues(array) : null;
+        Expression doubted = effect != Effect.WIDENS ? doubtedValues(array) : null;
         if (field != null && doubted != null) {
             exclusions.add(new Exclusion(
                     field, preparation.compiled(preparation.binder(List.of()).bind(doubted, "IN"))));

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param operands the operands of SET that test for NULL
  * @param negated the collections in which the lack of a document has an effect
  * @param assignedFrom the collections that the subqueries of SET read
+ * @param quotedNames the strings that a condition tests in place of a field, as in {@code "status" != 'open'}
  */
 public record SelectionRisks(
         @Nullable NullTests condition,
@@ -22,7 +23,7 @@ public record SelectionRisks(
         List<Term> assignedFrom,
         List<RiskyField> fields,
         List<Exclusion> exclusions,
-        List<QuotedName> quotedNames) {
+        List<RiskyField> quotedNames) {
     public static final SelectionRisks NONE =
             new SelectionRisks(null, List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
 
@@ -42,9 +43,6 @@ public record SelectionRisks(
      * @param values gives the array of those values, and reads no document
      */
     public record Exclusion(RiskyField field, Compiled values) {}
-
-    /** A string that a condition tests in place of a field, as in {@code "status" != 'open'}. */
-    public record QuotedName(int at, String name) {}
 
     public boolean isEmpty() {
         return condition == null
