@@ -4,7 +4,6 @@ import io.ibid.core.threshold.Ablation;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -92,10 +91,6 @@ public enum Rule {
         }
     }
 
-    /** The names that rules had up to release 0.5.0, which the command line still accepts. */
-    private static final Map<String, Rule> FORMER_NAMES =
-            Map.of("noecho", SKIP_REPAIRS, "echomem", DROP_QUEUED_REPAIRS, "echoleak", REPAIR_OUT_OF_SCOPE);
-
     private final Invariants group;
 
     Rule(Invariants group) {
@@ -109,10 +104,7 @@ public enum Rule {
 
     /** Returns the rule with this command-line name. */
     public static Optional<Rule> of(String text) {
-        return Arrays.stream(values())
-                .filter(rule -> rule.text().equals(text))
-                .findFirst()
-                .or(() -> Optional.ofNullable(FORMER_NAMES.get(text)));
+        return Arrays.stream(values()).filter(rule -> rule.text().equals(text)).findFirst();
     }
 
     /** Whether only a {@link TeamRun} can miss the rule. */

@@ -24,7 +24,6 @@ import io.ibid.simulation.fault.Storm;
 import io.ibid.simulation.machine.FileDisk;
 import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.PowerCutStorage;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.RunTuning;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.machine.Simulation;
@@ -188,7 +187,7 @@ public final class SimulationRun implements Simulation {
             boolean isServer = plan.population().servers().get(i);
             SimulatedPeer peer =
                     new SimulatedPeer(time, network, machine, random.split(), i, isServer, SimulatedPeer.DATABASE);
-            peer.release = plan.release(i);
+
             peer.priorities = query -> plan.priority(peer.number(), query);
             if (plan.hasPriorities()) {
                 guarantees.prioritized(i, peer.priorities);
@@ -561,11 +560,7 @@ public final class SimulationRun implements Simulation {
     private void started(SimulatedPeer peer, SimulatedPeer.Process process) {
         int number = peer.number();
         try (Published state = process.database().published()) {
-            trace.add(
-                    peer.address(),
-                    "start",
-                    "at commit " + state.commitId() + " " + guarantees.subscribed(number)
-                            + (peer.release == Release.CURRENT ? "" : " as " + peer.release));
+            trace.add(peer.address(), "start", "at commit " + state.commitId() + " " + guarantees.subscribed(number));
             boolean isRestored = peer.takeRestored();
             noteDestruction(peer, state, isRestored);
             meshOracle.started(number, state);

@@ -123,19 +123,6 @@ class BetterLinkTest extends SessionFixture {
         assertThat(lab.labels()).contains("ERROR").doesNotContain("RESUME");
     }
 
-    @ParameterizedTest
-    @CsvSource({"true", "false"})
-    void peers_that_do_not_rank_links_keep_the_one_that_the_smaller_key_dialled(boolean deviceDialsWorse) {
-        for (SimulatedPeer peer : List.of(device, server)) {
-            onHello(peer, (session, hello) -> withoutRanking(hello));
-        }
-        Route worse = dial(deviceDialsWorse, LinkProfile.WEBSOCKET);
-        lab.run(10_000);
-        Route better = dial(!deviceDialsWorse, LinkProfile.LAN);
-        boolean isDeviceSmaller = device.peerKey().compareTo(server.peerKey()) < 0;
-        assertThatThePeersStayOn(deviceDialsWorse == isDeviceSmaller ? worse : better);
-    }
-
     private static void onHello(
             SimulatedPeer peer, BiFunction<SessionContext, Message.Hello, @Nullable Message> replacement) {
         sync(peer).intercept(new Interceptor() {
@@ -144,21 +131,5 @@ class BetterLinkTest extends SessionFixture {
                 return message instanceof Message.Hello hello ? replacement.apply(session, hello) : message;
             }
         });
-    }
-
-    private static Message.Hello withoutRanking(Message.Hello hello) {
-        return new Message.Hello(
-                hello.protocol(),
-                hello.databaseId(),
-                hello.peerKey(),
-                hello.storeId(),
-                hello.isServer(),
-                hello.head(),
-                hello.hlc(),
-                hello.nonce(),
-                hello.capabilities() & ~Message.Hello.RANKED_LINKS,
-                hello.frameBytesMax(),
-                hello.tombstoneTtlHours(),
-                hello.credential());
     }
 }

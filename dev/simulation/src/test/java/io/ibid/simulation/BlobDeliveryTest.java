@@ -33,7 +33,6 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Disk;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
@@ -47,7 +46,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A blob stays on the device that created it until a server has it, regardless of what happens to its document. */
@@ -62,16 +60,16 @@ class BlobDeliveryTest {
         final SimulatedPeer server;
 
         Fixture() {
-            this(new Lab(), Release.CURRENT);
+            this(new Lab());
         }
 
-        Fixture(Lab lab, Release release) {
+        Fixture(Lab lab) {
             this.lab = lab;
             this.photos = new AttachmentLab(lab);
             this.server = lab.peer(true);
-            server.release = release;
+
             server.logIn(Grant.SERVER);
-            startServer(server, release != Release.V0_1_0);
+            startServer(server, true);
         }
 
         void startServer(SimulatedPeer peer, boolean fetches, SimulatedPeer... upstream) {
@@ -175,10 +173,9 @@ class BlobDeliveryTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(Release.class)
-    void an_evicted_photo_outlasts_collections_and_a_power_cut_and_goes_once_the_server_has_it(Release release) {
-        Fixture fixture = new Fixture(new Lab(), release);
+    @Test
+    void an_evicted_photo_outlasts_collections_and_a_power_cut_and_goes_once_the_server_has_it() {
+        Fixture fixture = new Fixture(new Lab());
         SimulatedPeer till = fixture.device(Permissions.ALL);
         Blob photo = fixture.photos.share(till, bytes(PHOTO_BYTES));
         fixture.evict(till, "p");
@@ -215,7 +212,7 @@ class BlobDeliveryTest {
 
     @Test
     void the_synced_commit_waits_for_the_blob_even_across_a_restart_of_the_server() {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Permissions.ALL);
         fixture.connect(till, fixture.server);
         Blob photo = fixture.photos.share(till, bytes(1_000_000));
@@ -238,7 +235,7 @@ class BlobDeliveryTest {
 
     @Test
     void a_photo_does_not_take_the_start_of_a_session_from_the_documents() {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         AtomicBoolean withholdsResume = new AtomicBoolean();
         fixture.server.die(false);
         fixture.server.interceptor = () -> new Interceptor() {
@@ -310,7 +307,7 @@ class BlobDeliveryTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_blob_whose_document_the_server_has_deleted_or_evicted_does_not_stay(boolean isDeleted) {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Permissions.ALL);
         Blob photo = leaveBehind(fixture, till, fixture.server, "p");
         if (isDeleted) {
@@ -325,7 +322,7 @@ class BlobDeliveryTest {
 
     @Test
     void the_next_user_cannot_read_the_photo_and_still_delivers_it() {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Shops.of("north"));
         Blob photo = leaveBehind(fixture, till, fixture.server, "north/1");
         fixture.logIn(till, "b", Shops.of("south"));
@@ -346,7 +343,7 @@ class BlobDeliveryTest {
 
     @Test
     void a_photo_of_the_former_user_holds_back_its_own_commit_and_none_of_the_next_user() {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Shops.of("north"));
         Blob photo = fixture.photos.share(till, "north/1", bytes(1_000_000));
         long ofFirst = Lab.head(till);
@@ -368,7 +365,7 @@ class BlobDeliveryTest {
     @CsvSource({"a, true", "b, true", "a, false"})
     void a_photo_whose_token_the_server_has_does_not_wait_for_a_later_change_that_cannot_be_sent(
             String editor, boolean isHiddenByLogin) {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Shops.of("north"));
         Blob photo = fixture.photos.share(till, "north/1", bytes(PHOTO_BYTES));
         fixture.connect(till, fixture.server);
@@ -411,7 +408,7 @@ class BlobDeliveryTest {
 
     @Test
     void a_blob_that_has_outlived_its_document_can_be_discarded() {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Permissions.ALL);
         Blob photo = leaveBehind(fixture, till, fixture.server, "p");
         fixture.lab.write(
@@ -433,7 +430,7 @@ class BlobDeliveryTest {
 
     @Test
     void giving_up_a_refused_change_keeps_a_photo_whose_token_the_server_has() {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Permissions.ALL);
         Blob photo = startUpload(fixture, till, "p");
         fixture.logIn(till, "a", SimulatedAuthority.permit(PHOTOS, "true", "false"));
@@ -449,7 +446,7 @@ class BlobDeliveryTest {
 
     @Test
     void giving_up_another_users_change_keeps_a_photo_whose_token_the_server_took_after_a_refusal() {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(SimulatedAuthority.permit(PHOTOS, "true", "_id = 'p'"));
         fixture.lab.write(till, t -> Lab.insert(t, PHOTOS, "refused", "note", 1));
         Blob photo = startUpload(fixture, till, "p");
@@ -465,25 +462,6 @@ class BlobDeliveryTest {
         fixture.awaitDelivery(till, photo);
     }
 
-    @Test
-    void a_released_server_that_leaves_a_want_unanswered_is_asked_again() {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.V0_2_0);
-        SimulatedPeer server = fixture.lab.peer(true);
-        server.release = Release.V0_2_0;
-        server.logIn(Grant.SERVER);
-        fixture.startServer(server, false);
-        SimulatedPeer till = fixture.device(Shops.of("a"));
-        fixture.photos.share(till, "a/1", bytes(1_500_000));
-        fixture.connect(till, server);
-        fixture.lab.run(2_000);
-
-        // The server is busy with the first photo, so the till only asks whether it has the second one.
-        Blob second = fixture.photos.share(till, "a/2", bytes(1_000));
-
-        fixture.runUntil(() -> undelivered(till).isEmpty(), 60_000);
-        assertThat(stores(server, second)).isTrue();
-    }
-
     private static void dropToken(Fixture fixture, SimulatedPeer till, String how) {
         switch (how) {
             case "delete" -> fixture.lab.write(till, t -> Lab.delete(t, PHOTOS, "p"));
@@ -495,7 +473,7 @@ class BlobDeliveryTest {
     @ParameterizedTest
     @ValueSource(strings = {"delete", "overwrite"})
     void a_photo_arrives_although_a_change_that_is_refused_and_given_up_has_dropped_its_token(String how) {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Permissions.ALL);
         Blob photo = startUpload(fixture, till, "p");
         fixture.logIn(till, "a", SimulatedAuthority.permit(PHOTOS, "true", "false"));
@@ -513,9 +491,9 @@ class BlobDeliveryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"delete, CURRENT", "overwrite, CURRENT", "delete, V0_2_0", "overwrite, V0_2_0"})
-    void a_blob_is_removed_when_the_change_that_has_dropped_its_token_is_delivered(String how, Release release) {
-        Fixture fixture = new Fixture(Lab.slow(100_000), release);
+    @ValueSource(strings = {"delete", "overwrite"})
+    void a_blob_is_removed_when_the_change_that_has_dropped_its_token_is_delivered(String how) {
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Permissions.ALL);
         Blob photo = startUpload(fixture, till, "p");
         dropToken(fixture, till, how);
@@ -543,7 +521,7 @@ class BlobDeliveryTest {
 
     @Test
     void a_photo_goes_only_with_the_work_of_its_author_even_two_users_later() {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Permissions.ALL);
         Blob photo = startUpload(fixture, till, "p");
         for (String user : List.of("b", "c")) {
@@ -659,7 +637,7 @@ class BlobDeliveryTest {
 
     @Test
     void a_dropped_token_holds_back_no_commit_of_a_login_that_may_not_learn_of_that() {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Shops.of("north"));
         leaveBehind(fixture, till, fixture.server, "north/1");
         fixture.lab.write(fixture.server, t -> Lab.delete(t, PHOTOS, "north/1"));
@@ -670,10 +648,9 @@ class BlobDeliveryTest {
         assertThat(undelivered(till)).hasSize(1);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"V0_2_0", "CURRENT"})
-    void a_login_that_may_only_write_delivers_all_photos(Release release) {
-        Fixture fixture = new Fixture(new Lab(), release);
+    @Test
+    void a_login_that_may_only_write_delivers_all_photos() {
+        Fixture fixture = new Fixture(new Lab());
         SimulatedPeer till = fixture.device(Shops.of("north"));
         List<Blob> photos = IntStream.of(20_000, PHOTO_BYTES, 3_000_000)
                 .mapToObj(length -> fixture.photos.share(till, "north/" + length, bytes(length)))
@@ -690,7 +667,7 @@ class BlobDeliveryTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_photo_passes_two_relays_that_have_evicted_its_document(boolean knowsServer) {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer gateway = fixture.device(Shops.of("north"));
         SimulatedPeer relay = fixture.device(Shops.of("north"));
         SimulatedPeer till = fixture.lab.peer(false);
@@ -761,7 +738,7 @@ class BlobDeliveryTest {
 
     @Test
     void a_folder_without_entries_is_audited_when_it_opens() {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Permissions.ALL);
         Blob photo = fixture.photos.share(till, bytes(PHOTO_BYTES));
         till.die(false);
@@ -807,7 +784,7 @@ class BlobDeliveryTest {
 
     @Test
     void a_server_with_another_store_gets_a_delivered_blob_again() {
-        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Permissions.ALL);
         Blob photo = fixture.photos.share(till, bytes(PHOTO_BYTES));
         fixture.connect(till, fixture.server);
@@ -837,7 +814,7 @@ class BlobDeliveryTest {
     })
     void a_download_over_a_breaking_link_costs_little_more_than_its_blob(
             int bytesPerSecond, int breaksEveryMs, int relays, int length) {
-        Fixture fixture = new Fixture(Lab.slow(bytesPerSecond), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(bytesPerSecond));
         Blob photo = fixture.photos.share(fixture.server, bytes(length));
         SimulatedPeer next = relays == 0 ? fixture.server : fixture.photos.peer(fixture.server);
         SimulatedPeer viewer = fixture.photos.peer(next);
@@ -868,7 +845,7 @@ class BlobDeliveryTest {
     })
     void a_slow_or_breaking_link_carries_little_more_than_the_blobs(
             int bytesPerSecond, int breaksEveryMs, int relays, int count, int length) {
-        Fixture fixture = new Fixture(Lab.slow(bytesPerSecond), Release.CURRENT);
+        Fixture fixture = new Fixture(Lab.slow(bytesPerSecond));
         SimulatedPeer till = fixture.device(Permissions.ALL);
         SimulatedPeer next = relays == 0 ? fixture.server : fixture.device(Permissions.ALL);
         if (relays > 0) {

@@ -12,7 +12,6 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.BlobDeliveryTest.Fixture;
 import io.ibid.simulation.machine.PowerCutStorage;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import org.junit.jupiter.api.Test;
@@ -22,7 +21,7 @@ class BlobReceiptTest {
     private static final DocumentId ID = DocumentId.of(Value.of("p"));
     private static final Permissions READ_ONLY = SimulatedAuthority.permit(PHOTOS, "true", "false");
 
-    private final Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+    private final Fixture fixture = new Fixture(Lab.slow(100_000));
     private final SimulatedPeer till = fixture.device(Permissions.ALL);
 
     /** The server has the document, and not yet its photo. */

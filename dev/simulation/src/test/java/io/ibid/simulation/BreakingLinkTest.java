@@ -12,7 +12,6 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.PowerCutStorage;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -226,20 +225,6 @@ class BreakingLinkTest extends SessionFixture {
         evict(open);
         exchangeWithin(1);
         awaitWithin(2 * DOCUMENTS * DOCUMENT_BYTES, () -> hasAll(device, open));
-    }
-
-    @Test
-    void a_sender_of_an_earlier_release_receives_all_evictions_at_once() {
-        start(Link.FAST, OPEN_ORDERS);
-        server.die(false);
-        server.release = Release.V0_2_0;
-        lab.start(server, List.of());
-        List<String> closed = insertOrders(device, 300, 0, 1);
-        List<String> open = insertOrders(server, 300, 1, 1);
-        sync();
-        evict(closed);
-        evict(open);
-        awaitWithin(1, () -> hasAll(device, open));
     }
 
     @ParameterizedTest

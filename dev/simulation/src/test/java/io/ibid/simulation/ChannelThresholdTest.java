@@ -24,7 +24,6 @@ import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
@@ -200,7 +199,7 @@ class ChannelThresholdTest {
                 .with(ChannelThreshold.ATTACHMENT_ACCEPTED_OFFERS, 2)
                 .with(ChannelThreshold.ATTACHMENT_PARTIAL_CHUNKS, 1);
         try (Tuning.Scope scope = install(tuning)) {
-            BlobDeliveryTest.Fixture fixture = new BlobDeliveryTest.Fixture(Lab.slow(20_000), Release.CURRENT);
+            BlobDeliveryTest.Fixture fixture = new BlobDeliveryTest.Fixture(Lab.slow(20_000));
             List<SimulatedPeer> tills = List.of(fixture.device(Permissions.ALL), fixture.device(Permissions.ALL));
             List<Blob> photos = IntStream.range(0, 10)
                     .mapToObj(i -> fixture.photos.share(tills.get(i % 2), "p" + i, bytes(CHUNK - i)))
@@ -215,7 +214,7 @@ class ChannelThresholdTest {
     @Test
     void a_fetch_that_the_server_has_given_up_as_stalled_resumes() {
         try (Tuning.Scope scope = install(ChannelThreshold.AUTO_FETCH_STALL_MS, 2_000)) {
-            BlobDeliveryTest.Fixture fixture = new BlobDeliveryTest.Fixture(Lab.slow(100_000), Release.CURRENT);
+            BlobDeliveryTest.Fixture fixture = new BlobDeliveryTest.Fixture(Lab.slow(100_000));
             SimulatedPeer till = fixture.device(Permissions.ALL);
             Blob photo = fixture.photos.share(till, bytes(10 * CHUNK));
             fixture.connect(till, fixture.server);

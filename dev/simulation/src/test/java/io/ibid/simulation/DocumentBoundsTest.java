@@ -2,22 +2,12 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.crdt.Actor;
-import io.ibid.core.crdt.Delta;
-import io.ibid.core.crdt.Document;
-import io.ibid.core.crdt.Dot;
-import io.ibid.core.crdt.Known;
 import io.ibid.core.store.Decided;
-import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.wire.EntryBounds;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ReconStep;
-import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
-import io.ibid.core.value.DocumentId;
-import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
@@ -170,27 +160,5 @@ class DocumentBoundsTest extends SessionFixture {
             }
         }
         return sizes;
-    }
-
-    @Test
-    void a_peer_of_an_earlier_release_is_sent_no_entry_that_it_would_reject() {
-        DocumentKey key = new DocumentKey("cars", DocumentId.of(Value.of("busy")));
-        Tuning tuning =
-                Tuning.production().with(SyncThreshold.SMALL_VECTOR_ACTORS, 3).with(SyncThreshold.SMALL_ENTRY_DOTS, 5);
-        try (Tuning.Scope scope = tuning.install()) {
-            assertThat(EntryBounds.violation(key, written(3, 5), 100, false, 0)).isNull();
-            for (Delta large : List.of(written(4, 4), written(1, 6))) {
-                assertThat(EntryBounds.violation(key, large, 100, false, 0)).isEqualTo(SetAsideReason.BOUNDS);
-                assertThat(EntryBounds.violation(key, large, 100, true, 0)).isNull();
-            }
-        }
-    }
-
-    private static Delta written(int actors, int dots) {
-        Document document = new Document();
-        for (int i = 0; i < dots; i++) {
-            document.edit(new Dot(i + 1, new Actor(1, i % actors))).set(Path.of("f" + i), Value.of(i));
-        }
-        return document.extract(Known.NOTHING);
     }
 }

@@ -11,7 +11,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.machine.Release;
+import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import java.util.List;
 import java.util.Map;
@@ -86,12 +86,12 @@ class EvictionRacesTest extends SessionFixture {
         assertThat(Lab.field(device, "cars", "own", "color")).isEqualTo("red");
     }
 
-    /** The server signs nothing for a device of an earlier release, which therefore cannot send the stored version. */
+    /** The server signs nothing for this device, which therefore cannot send the stored version. */
     @Test
     void a_refused_copy_stays_listed_when_a_read_only_version_of_its_document_arrives() {
         server = lab.peer(true);
         device = lab.peer(false);
-        device.release = Release.V0_2_0;
+        device.capabilities = OptionalCapabilities.UNSIGNED;
         server.logIn(Grant.SERVER);
         device.logIn(new Grant("ann", Permissions.ALL, Value.Struct.EMPTY, false, 1, Grant.NEVER));
         Withholding answers = new Withholding(server);

@@ -10,14 +10,12 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What deletions, evictions and departed devices cost after their time. */
@@ -29,11 +27,11 @@ class ExpiredTombstonesTest extends SessionFixture {
 
     private String query = CARS;
 
-    private void open(Release release, boolean isFiltered) {
+    private void open(boolean isFiltered) {
         query = isFiltered ? FILTERED : CARS;
         server = lab.peer(true);
         device = lab.peer(false);
-        device.release = release;
+
         lab.start(server, List.of());
         lab.start(device, List.of(server), query);
         lab.write(server, t -> Lab.insert(t, "cars", "kept", "color", "red"));
@@ -69,9 +67,9 @@ class ExpiredTombstonesTest extends SessionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"CURRENT, false", "CURRENT, true", "V0_5_0, false", "V0_5_0, true"})
-    void the_daily_comparison_neither_lists_nor_sends_what_the_device_has_purged(Release release, boolean isFiltered) {
-        open(release, isFiltered);
+    @ValueSource(booleans = {false, true})
+    void the_daily_comparison_neither_lists_nor_sends_what_the_device_has_purged(boolean isFiltered) {
+        open(isFiltered);
         deleteJobs(0, JOBS / 2);
         returnAfter(2);
         deleteJobs(JOBS / 2, JOBS);
@@ -86,9 +84,9 @@ class ExpiredTombstonesTest extends SessionFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"CURRENT, false", "CURRENT, true", "V0_5_0, false", "V0_5_0, true"})
-    void a_stale_copy_still_gets_its_expired_tombstone_and_no_other(Release release, boolean isFiltered) {
-        open(release, isFiltered);
+    @ValueSource(booleans = {false, true})
+    void a_stale_copy_still_gets_its_expired_tombstone_and_no_other(boolean isFiltered) {
+        open(isFiltered);
         SimulatedPeer neighbour = device;
         lab.write(neighbour, t -> Lab.insert(t, "dogs", "durable"));
         neighbour.die(false);
@@ -97,7 +95,7 @@ class ExpiredTombstonesTest extends SessionFixture {
         lab.start(neighbour, List.of());
         lab.write(neighbour, t -> IntStream.range(1, JOBS).forEach(n -> Lab.evict(t, "cars", "job" + n)));
         device = lab.peer(false);
-        device.release = release;
+
         lab.start(device, List.of(neighbour), query);
         lab.run(5_000);
         neighbour.die(false);
@@ -115,14 +113,13 @@ class ExpiredTombstonesTest extends SessionFixture {
         assertThat(lab.errors()).isEmpty();
         assertThat(Lab.field(device, "cars", "job0", "color")).isEqualTo("nothing");
         assertThat(Lab.knows(device, "cars", "job1")).isFalse();
-        assertThat(stepsOfServer().contains(new ReconStep.Abridged()))
-                .isEqualTo(release == Release.CURRENT && !isFiltered);
+        assertThat(stepsOfServer().contains(new ReconStep.Abridged())).isEqualTo(!isFiltered);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void each_retention_has_its_own_setting(boolean ofEvictions) {
-        open(Release.CURRENT, false);
+        open(false);
         device.die(false);
         set(server, ofEvictions ? "evicted_version_retention_days" : "purge_record_retention_days", Value.of(40));
         deleteJobs(0, 1);

@@ -84,11 +84,6 @@ class HostilePresenceTest {
         }
 
         @Override
-        public boolean supportsRouting() {
-            return true;
-        }
-
-        @Override
         public boolean isDialler() {
             return false;
         }

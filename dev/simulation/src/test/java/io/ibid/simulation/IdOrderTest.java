@@ -15,7 +15,6 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.link.FrameCodec;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -31,7 +30,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backfill in id order delivers the same as one in commit order, in about as many bytes, also if interrupted. */
 @Tag("slow")
@@ -283,11 +281,15 @@ class IdOrderTest extends SessionFixture {
         }
     }
 
+    private static Tuning.Scope commitOrder() {
+        return Tuning.inForce().with(ID_ORDER_DOCUMENTS, Integer.MAX_VALUE).install();
+    }
+
     /** The server keeps inserting, and editing its newest documents, through three interruptions. */
     private long bytesOfBackfill(
-            Release release, Selection selected, Interruption interruption, boolean isProgressive) {
+            boolean isInIdOrder, Selection selected, Interruption interruption, boolean isProgressive) {
         fillServer(selected, isProgressive);
-        device.release = release;
+
         startDevice();
         for (int round = 1; round <= 3; round++) {
             int sessions = round;
@@ -302,7 +304,7 @@ class IdOrderTest extends SessionFixture {
         }
         assertArrives();
         assertThat(checkpoints().stream().anyMatch(checkpoint -> checkpoint.baseline() > 0))
-                .isEqualTo(release == Release.CURRENT);
+                .isEqualTo(isInIdOrder);
         return compressedBytes;
     }
 
@@ -325,37 +327,22 @@ class IdOrderTest extends SessionFixture {
     @MethodSource("interruptedBackfills")
     void resuming_costs_what_it_costs_in_commit_order(
             Selection selected, Interruption interruption, boolean isProgressive) {
-        long inCommitOrder = bytesOfBackfill(Release.V0_4_0, selected, interruption, isProgressive);
-        long inIdOrder = bytesOfBackfill(Release.CURRENT, selected, interruption, isProgressive);
+        long inCommitOrder;
+        try (Tuning.Scope commitOrder = commitOrder()) {
+            inCommitOrder = bytesOfBackfill(/* isInIdOrder= */ false, selected, interruption, isProgressive);
+        }
+        long inIdOrder = bytesOfBackfill(/* isInIdOrder= */ true, selected, interruption, isProgressive);
         assertThat(inIdOrder).isLessThan(inCommitOrder * 105 / 100);
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void a_sender_that_now_runs_an_earlier_release_is_offered_no_baseline(boolean isProgressive) {
-        fillServer(Selection.ALL, isProgressive);
-        startDevice();
-        lab.run(7_000);
-        server.release = Release.V0_4_0;
-        restartServer();
-        assertArrives();
-        assertThat(sentBy(device, Message.Resume.class))
-                .hasSize(2)
-                .allMatch(resume -> resume.backfills().isEmpty());
-        assertThat(sentBy(device, Message.Staged.class))
-                .extracting(Message.Staged::baseline)
-                .containsExactly(0L);
-    }
-
-    @ParameterizedTest
     @EnumSource(names = {"SENDER_RESTART", "BOTH_RESTART"})
-    void a_backfill_that_an_earlier_release_began_stays_in_commit_order(Interruption interruption) {
+    void a_backfill_that_began_in_commit_order_stays_in_it(Interruption interruption) {
         fillServer(Selection.ALL, false);
-        server.release = Release.V0_4_0;
-        restartServer();
-        startDevice();
-        lab.run(5_000);
-        server.release = Release.CURRENT;
+        try (Tuning.Scope commitOrder = commitOrder()) {
+            startDevice();
+            lab.run(5_000);
+        }
         interrupt(interruption);
         assertArrives();
         assertThat(sentDocuments()).hasSizeLessThan(DOCUMENTS * 11 / 10);

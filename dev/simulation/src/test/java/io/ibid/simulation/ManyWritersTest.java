@@ -13,7 +13,6 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -54,9 +53,9 @@ class ManyWritersTest extends SessionFixture {
         lab.start(server, List.of());
     }
 
-    private SimulatedPeer till(Release release) {
+    private SimulatedPeer till() {
         SimulatedPeer till = lab.peer(false);
-        till.release = release;
+
         lab.start(till, List.of(server), CARS);
         lab.run(1_000);
         return till;
@@ -73,7 +72,7 @@ class ManyWritersTest extends SessionFixture {
     @Test
     void a_sale_a_minute_costs_tens_of_bytes_on_each_link_through_a_server() {
         startServerAfter(70, 1);
-        List<SimulatedPeer> tills = List.of(till(Release.CURRENT), till(Release.CURRENT));
+        List<SimulatedPeer> tills = List.of(till(), till());
         assertThat(sell(server)).as("the first change after a first sync").isLessThan(100);
         for (int i = 0; i < 8; i++) {
             assertThat(sell(tills.get(i % 2))).isLessThan(i < 4 ? 3_000 : 80);
@@ -88,16 +87,6 @@ class ManyWritersTest extends SessionFixture {
     }
 
     @Test
-    void an_older_release_sends_and_receives_entries_in_full() {
-        startServerAfter(10, 1);
-        device = till(Release.V0_5_0);
-        for (SimulatedPeer seller : List.of(server, device, server, device)) {
-            assertThat(sell(seller)).isGreaterThan(11 * 16);
-        }
-        assertThat(Lab.field(server, "cars", "c0", "sold")).isEqualTo("14");
-    }
-
-    @Test
     void counters_stay_exact_beyond_the_limits_of_bases() {
         for (Tuning limited : List.of(
                 Tuning.production().with(SyncThreshold.CHUNK_BASES_BYTES, 3_000),
@@ -107,7 +96,7 @@ class ManyWritersTest extends SessionFixture {
             try (Tuning.Scope scope = limited.install()) {
                 lab = new Lab();
                 startServerAfter(4, 6);
-                device = till(Release.CURRENT);
+                device = till();
                 for (int i = 0; i < 3; i++) {
                     createAndIncrement(server, 6);
                     createAndIncrement(device, 6);
@@ -123,14 +112,18 @@ class ManyWritersTest extends SessionFixture {
 
     @Test
     void sixteen_peers_that_meet_receive_less_than_half_of_the_bytes_of_entries_in_full() {
-        assertThat(entryBytesOfMeeting(Release.CURRENT)).isLessThan(entryBytesOfMeeting(Release.V0_5_0) / 2);
+        long withBases = entryBytesOfMeeting();
+        try (Tuning.Scope noBases =
+                Tuning.inForce().with(SyncThreshold.LANE_BASES_BYTES, 1).install()) {
+            assertThat(withBases).isLessThan(entryBytesOfMeeting() / 2);
+        }
     }
 
-    private long entryBytesOfMeeting(Release release) {
+    private long entryBytesOfMeeting() {
         lab = new Lab();
         for (int i = 0; i < 16; i++) {
             SimulatedPeer peer = lab.peer(false);
-            peer.release = release;
+
             peer.heapBytes = HEAP_BYTES;
             lab.start(peer, List.of(), CARS);
             createAndIncrement(peer, 20);

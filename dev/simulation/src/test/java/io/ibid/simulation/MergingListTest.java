@@ -14,7 +14,6 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.ListHistory.Kind;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,11 +38,11 @@ class MergingListTest {
     private static final DocumentKey KEY = new DocumentKey("c", DocumentId.of(Value.of(1)));
     private static final int WRITERS = 3;
 
-    /** With a relay, the devices reach each other only through a fourth peer that has the protocol of 0.1.0. */
+    /** With a relay, the devices reach each other only through a fourth peer . */
     enum Setting {
         PARTITIONS,
         FAULTS,
-        FAULTS_AND_OLD_RELAY
+        FAULTS_AND_RELAY
     }
 
     private final Lab lab = Lab.distant();
@@ -70,8 +69,8 @@ class MergingListTest {
         for (int i = 0; i < WRITERS; i++) {
             lab.peer(false);
         }
-        if (setting == Setting.FAULTS_AND_OLD_RELAY) {
-            lab.peer(false).release = Release.V0_1_0;
+        if (setting == Setting.FAULTS_AND_RELAY) {
+            lab.peer(false);
         }
         lab.peers.forEach(this::start);
         List<SimulatedPeer> writers = lab.peers.subList(0, WRITERS);

@@ -11,7 +11,6 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.Message.Reset.Reason;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.Base64;
 import java.util.List;
@@ -72,10 +71,8 @@ class PartialResetTest {
                 .anySatisfy(unit -> assertThat(unit).contains(documents));
     }
 
-    @ParameterizedTest
-    @CsvSource({"CURRENT, RIGHTS", "V0_4_0, FILTER"})
-    void a_transaction_over_both_collections_arrives_in_one_unit(Release release, Reason reason) {
-        device.release = release;
+    @Test
+    void a_transaction_over_both_collections_arrives_in_one_unit() {
         syncAndDisconnect();
         logIn("ann", "z", "true", "z");
         lab.write(server, t -> {
@@ -90,7 +87,7 @@ class PartialResetTest {
         });
         syncFor(10_000);
 
-        assertThat(lab.resets()).containsExactly(reason, reason);
+        assertThat(lab.resets()).containsExactly(Reason.RIGHTS, Reason.RIGHTS);
         assertOneUnit(device, "downJob", "downProduct", "p1", "p2");
         assertOneUnit(server, "upJob", "upProduct");
         assertThat(Lab.field(device, "jobs", "b", "state")).isEqualTo("open");

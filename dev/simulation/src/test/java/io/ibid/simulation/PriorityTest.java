@@ -11,7 +11,6 @@ import io.ibid.core.sync.subscription.Subscriptions;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.Base64;
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Urgent orders beside a bulk of products, on a link of 20 kB/s. Every document has 1,000 bytes. */
@@ -44,13 +42,13 @@ class PriorityTest extends SessionFixture {
     private final SplittableRandom random = new SplittableRandom(1);
 
     private void openShop(int orders, int products) {
-        openShop(Lab.slow(BYTES_PER_SECOND), Release.CURRENT, orders, products);
+        openShop(Lab.slow(BYTES_PER_SECOND), orders, products);
     }
 
-    private void openShop(Lab slow, Release sender, int orders, int products) {
+    private void openShop(Lab slow, int orders, int products) {
         lab = slow;
         server = lab.peer(true);
-        server.release = sender;
+
         device = newDevice();
         lab.start(server, List.of());
         insert("products", products);
@@ -116,19 +114,18 @@ class PriorityTest extends SessionFixture {
     @Test
     @Tag("slow")
     void urgent_documents_beside_10_mb_take_at_most_1_3_times_their_time_alone() {
-        assertOvertakes(Release.CURRENT, -1, 0, 1_000, 60_000);
+        assertOvertakes(-1, 0, 1_000, 60_000);
     }
 
-    @ParameterizedTest
+    @Test
     @Tag("long")
-    @EnumSource(Release.class)
-    void senders_of_every_release_let_urgent_documents_overtake_at_any_moment(Release sender) {
-        assertOvertakes(sender, -1, 0, 1, 5, 100, 1_000, 3_000, 6_000, 7_000, 10_000, 60_000);
+    void urgent_documents_overtake_at_any_moment() {
+        assertOvertakes(-1, 0, 1, 5, 100, 1_000, 3_000, 6_000, 7_000, 10_000, 60_000);
     }
 
     /** @param headStartsMs how long before the orders each device subscribes to the products; negative for after them */
-    private void assertOvertakes(Release sender, long... headStartsMs) {
-        openShop(Lab.slow(BYTES_PER_SECOND), sender, 100, 10_000);
+    private void assertOvertakes(long... headStartsMs) {
+        openShop(Lab.slow(BYTES_PER_SECOND), 100, 10_000);
         connectNewDevice();
         lab.subscribe(device, ORDERS);
         long aloneMs = msUntilArrival("orders");
@@ -222,7 +219,7 @@ class PriorityTest extends SessionFixture {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_bulk_that_has_come_far_pauses_and_resumes(boolean isProgressive) {
-        openShop(isProgressive ? Lab.showing(BYTES_PER_SECOND) : Lab.slow(BYTES_PER_SECOND), Release.CURRENT, 400, 600);
+        openShop(isProgressive ? Lab.showing(BYTES_PER_SECOND) : Lab.slow(BYTES_PER_SECOND), 400, 600);
         startDevice(PRODUCTS);
         lab.run(10_000);
         lab.subscribe(device, ORDERS);
@@ -269,7 +266,7 @@ class PriorityTest extends SessionFixture {
 
     @Test
     void a_paused_backfill_resumes_when_the_urgent_query_is_cancelled_as_a_lane_opens() {
-        openShop(new Lab(8 << 20, 64 << 10, 256 << 20), Release.CURRENT, 0, 0);
+        openShop(new Lab(8 << 20, 64 << 10, 256 << 20), 0, 0);
         insert("staff", 600);
         AtomicBoolean cancelsAtNextLane = new AtomicBoolean();
         device.interceptor = () -> new Interceptor() {

@@ -31,8 +31,8 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.simulation.machine.PowerCutStorage;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.machine.SimulatedSignatures;
@@ -59,20 +59,20 @@ class ReadOnlyRelayTest {
     private final Lab lab = shops.lab;
     private final SimulatedPeer server = shops.server;
 
-    private SimulatedPeer device(Permissions permissions, Release release, SimulatedPeer... dials) {
+    private SimulatedPeer device(Permissions permissions, OptionalCapabilities capabilities, SimulatedPeer... dials) {
         SimulatedPeer device = lab.peer(false);
-        device.release = release;
+        device.capabilities = capabilities;
         shops.logIn(device, permissions);
         lab.start(device, List.of(dials), QUERIES);
         return device;
     }
 
     private SimulatedPeer till(SimulatedPeer... dials) {
-        return device(TILL, Release.CURRENT, dials);
+        return device(TILL, OptionalCapabilities.ALL, dials);
     }
 
     private SimulatedPeer manager(SimulatedPeer... dials) {
-        return device(Permissions.ALL, Release.CURRENT, dials);
+        return device(Permissions.ALL, OptionalCapabilities.ALL, dials);
     }
 
     private void setPrice(SimulatedPeer peer, String id, int price) {
@@ -87,9 +87,9 @@ class ReadOnlyRelayTest {
         Lab.process(from).database().sync().connect(to.address());
     }
 
-    private void restart(SimulatedPeer peer, Release release, SimulatedPeer... dials) {
+    private void restart(SimulatedPeer peer, OptionalCapabilities capabilities, SimulatedPeer... dials) {
         peer.die(true);
-        peer.release = release;
+        peer.capabilities = capabilities;
         lab.start(peer, List.of(dials), QUERIES);
     }
 
@@ -192,7 +192,7 @@ class ReadOnlyRelayTest {
             lab.run(2_000);
             lab.write(gateway, t -> Lab.evict(t, MENU, "tea"));
             lab.run(2_000);
-            restart(gateway, Release.CURRENT);
+            restart(gateway, OptionalCapabilities.ALL);
             SimulatedPeer till = till(gateway);
             lab.run(2_000);
             lab.write(till, t -> Lab.evict(t, MENU, "cake"));
@@ -219,7 +219,7 @@ class ReadOnlyRelayTest {
         SimulatedPeer one = till(server);
         SimulatedPeer other = till(server);
         lab.run(2_000);
-        restart(other, Release.CURRENT);
+        restart(other, OptionalCapabilities.ALL);
         setPrice(server, "item7", 70);
         lab.run(1_000);
         connect(other, one);
@@ -323,18 +323,18 @@ class ReadOnlyRelayTest {
         quietly(() -> {
             SimulatedPeer gateway = till(server);
             SimulatedPeer till = till(gateway);
-            SimulatedPeer released = device(TILL, Release.V0_2_0, gateway);
+            SimulatedPeer unsigned = device(TILL, OptionalCapabilities.UNSIGNED, gateway);
             lab.write(gateway, t -> Lab.insert(t, ORDERS, "1"));
             setPrice(manager(gateway), "tea", 2);
             lab.run(65_000);
-            restart(gateway, Release.CURRENT, server);
+            restart(gateway, OptionalCapabilities.ALL, server);
             lab.run(30_000);
             assertThat(lab.resets()).isEmpty();
             assertThat(price(server, "tea")).isEqualTo("nothing");
 
             shops.logIn(gateway, Permissions.ALL);
             lab.run(30_000);
-            assertThat(List.of(price(server, "tea"), price(till, "tea"), price(released, "tea")))
+            assertThat(List.of(price(server, "tea"), price(till, "tea"), price(unsigned, "tea")))
                     .containsOnly("2");
         });
     }
@@ -346,7 +346,7 @@ class ReadOnlyRelayTest {
             SimulatedPeer manager = manager(server);
             setPrice(manager, "tea", 3);
             lab.run(2_000);
-            restart(manager, Release.CURRENT, gateway);
+            restart(manager, OptionalCapabilities.ALL, gateway);
             setPrice(manager, "tea", 4);
             lab.run(2_000);
             till(server, gateway); // brings the signed version before the gateway meets the server
@@ -370,7 +370,7 @@ class ReadOnlyRelayTest {
             SimulatedPeer manager = manager(server);
             setPrice(manager, "tea", 2);
             lab.run(1_000);
-            restart(manager, Release.CURRENT, gateway);
+            restart(manager, OptionalCapabilities.ALL, gateway);
             setPrice(manager, "tea", 3);
             lab.run(2_000);
             connect(gateway, server);
@@ -383,16 +383,16 @@ class ReadOnlyRelayTest {
     @Test
     void the_documents_from_before_an_upgrade_pass_after_it_whichever_peer_is_the_last() {
         quietly(() -> {
-            SimulatedPeer gateway = device(TILL, Release.V0_2_0, server);
-            SimulatedPeer till = device(TILL, Release.V0_2_0, gateway);
+            SimulatedPeer gateway = device(TILL, OptionalCapabilities.UNSIGNED, server);
+            SimulatedPeer till = device(TILL, OptionalCapabilities.UNSIGNED, gateway);
             setPrice(server, "tea", 2);
             lab.run(2_000);
-            restart(gateway, Release.CURRENT, server);
+            restart(gateway, OptionalCapabilities.ALL, server);
             lab.run(30_000);
             assertThat(price(till, "tea")).isEqualTo("nothing");
             assertThat(stuck(gateway)).containsExactly("tea");
 
-            restart(till, Release.CURRENT, gateway);
+            restart(till, OptionalCapabilities.ALL, gateway);
             lab.run(2_000);
             assertThat(price(till, "tea")).isEqualTo("2");
         });
@@ -405,14 +405,14 @@ class ReadOnlyRelayTest {
         slow.lab.write(
                 slow.server, t -> IntStream.range(0, 1_500).forEach(i -> Lab.insert(t, MENU, "item" + i, "price", i)));
         SimulatedPeer gateway = slow.lab.peer(false);
-        gateway.release = Release.V0_2_0;
+        gateway.capabilities = OptionalCapabilities.UNSIGNED;
         slow.logIn(gateway, TILL);
         slow.lab.start(gateway, List.of(slow.server), QUERIES);
         slow.lab.run(20_000);
         assertThat(price(gateway, "item999")).isEqualTo("999");
 
         gateway.die(false);
-        gateway.release = Release.CURRENT;
+        gateway.capabilities = OptionalCapabilities.ALL;
         slow.lab.start(gateway, List.of(slow.server), QUERIES);
         for (int breaks = 0; breaks < 40; breaks++) {
             slow.lab.run(2_000);
@@ -710,7 +710,7 @@ class ReadOnlyRelayTest {
             SimulatedPeer gateway = till(server);
             SimulatedPeer till = till(gateway);
             SimulatedPeer deceived = tillBehind(gateway, entry -> withOtherValues(entry, true));
-            device(TILL, Release.V0_2_0, gateway);
+            device(TILL, OptionalCapabilities.UNSIGNED, gateway);
             lab.run(2_000);
             for (int i = 0; i < 20; i++) {
                 assertThat(List.of(price(till, "item" + i), price(deceived, "item" + i)))
@@ -742,7 +742,7 @@ class ReadOnlyRelayTest {
         for (int step = 0; step < 600; step++) {
             change(writers.get(random.nextInt(writers.size())), "item" + random.nextInt(3), random);
             if (random.nextInt(40) == 0) {
-                restart(third, Release.CURRENT, gateway, second);
+                restart(third, OptionalCapabilities.ALL, gateway, second);
             }
             lab.run(random.nextInt(8) == 0 ? 300 : random.nextInt(3));
             if (step % 100 == 99) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
@@ -83,14 +82,5 @@ class RenewalTest {
         shops.put(shops.server, "a/1", "secret");
         lab.run(3_000);
         assertThat(shops.wasSent(device, "secret")).isFalse();
-    }
-
-    @Test
-    void a_session_with_an_earlier_release_restarts_without_an_error() {
-        device.release = Release.V0_2_0;
-        start();
-        assertThat(renew()).isFalse();
-        assertThat(Shops.lastError(device, shops.server)).isEmpty();
-        assertThat(Shops.lastError(shops.server, device)).isEmpty();
     }
 }

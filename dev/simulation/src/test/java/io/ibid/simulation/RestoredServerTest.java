@@ -23,7 +23,6 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.BlobDeliveryTest.Fixture;
 import io.ibid.simulation.machine.PowerCutStorage;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedBlobs;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server loses changes that it has acknowledged, and that their device has evicted since. */
@@ -183,17 +181,11 @@ class RestoredServerTest {
      * rollback.
      */
     @ParameterizedTest
-    @CsvSource({
-        "true, 0, CURRENT",
-        "false, 0, CURRENT",
-        "false, 40000, CURRENT",
-        "true, 0, V0_3_0",
-        "false, 40000, V0_2_0"
-    })
-    void finished_orders_are_delivered_again_and_never_return_as_open(boolean isNoticed, long idleMs, Release release) {
+    @CsvSource({"true, 0", "false, 0", "false, 40000"})
+    void finished_orders_are_delivered_again_and_never_return_as_open(boolean isNoticed, long idleMs) {
         shop.finishAndEvict("1", "2");
         shop.lab.run(idleMs);
-        shop.server.release = release;
+
         shop.restore(isNoticed);
         assertThat(shop.done("1")).isEqualTo("0");
         shop.lab.commits.clear();
@@ -257,9 +249,8 @@ class RestoredServerTest {
     }
 
     /** The backup has no token for the till, and the till has too many evictions to show its own. */
-    @ParameterizedTest
-    @EnumSource(names = {"CURRENT", "V0_2_0"})
-    void a_silent_rollback_to_before_the_first_delivery_is_noticed_without_any_token(Release release) {
+    @Test
+    void a_silent_rollback_to_before_the_first_delivery_is_noticed_without_any_token() {
         try (Tuning.Scope few =
                 Tuning.inForce().with(SyncThreshold.RESUME_EVICTIONS, 2).install()) {
             SimulatedPeer newcomer = shop.fixture.device(Permissions.ALL);
@@ -271,7 +262,6 @@ class RestoredServerTest {
             shop.fixture.disconnect(newcomer, shop.server);
             shop.lab.write(newcomer, t -> orders.forEach(order -> Lab.evict(t, "orders", order)));
 
-            shop.server.release = release;
             shop.restore(false);
             shop.fixture.connect(newcomer, shop.server);
             shop.lab.run(10_000);
@@ -393,15 +383,6 @@ class RestoredServerTest {
         shop.connect();
         shop.lab.run(5 * MINUTE_MS);
         assertListed(orders);
-    }
-
-    @Test
-    void a_server_of_an_earlier_release_cannot_name_the_documents() {
-        set("evict_keep_delivered_hours", 0);
-        shop.finishAndEvict("2");
-        shop.server.release = Release.V0_3_0;
-        shop.restoreAndConnect();
-        assertThat(losses(shop.till)).containsExactly("unknown");
     }
 
     // ---- bounds

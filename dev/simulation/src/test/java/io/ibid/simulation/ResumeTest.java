@@ -8,7 +8,6 @@ import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.HexFormat;
 import java.util.List;
@@ -324,22 +323,6 @@ class ResumeTest extends SessionFixture {
                 .filteredOn(Message.Resume.class::isInstance)
                 .hasSize(2)
                 .allMatch(resume -> ((Message.Resume) resume).backfills().isEmpty());
-    }
-
-    @ParameterizedTest
-    @Tag("slow")
-    @ValueSource(booleans = {true, false})
-    void a_peer_of_an_earlier_release_is_sent_nothing_that_it_does_not_know(boolean isUpload) {
-        meetAndPart(CARS);
-        device.die(false);
-        device.release = Release.V0_2_0;
-        lab.start(device, List.of(server), CARS);
-        writeBacklog(isUpload ? device : server);
-        lab.run(LINK_LIFE_MS);
-        lab.network.resetOne();
-        lab.run(20_000);
-        assertThat(backlogAt(isUpload ? server : device)).isEqualTo(DOCUMENTS);
-        assertThat(lab.labels()).doesNotContain("STAGED", "REUSE");
     }
 
     @Test

@@ -17,7 +17,6 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.PowerCutStorage;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -189,12 +188,12 @@ class RollbackTest extends SessionFixture {
         lab.run(SETTLE_MS);
     }
 
-    /** Here all openings write under one actor, as those of release 0.3.0 do. */
+    /** Here all openings write under one actor, as those of release 0.3.0 did. */
     @Test
-    void the_fields_of_an_older_peer_merge_and_its_counter_is_reported() {
+    void the_fields_of_two_histories_of_one_actor_merge_and_the_counter_is_reported() {
         try (Tuning.Scope oneActor = Ablation.ONEACTOR.install()) {
             connect();
-            device.release = Release.V0_3_0;
+
             rollBackPaidOrder(device);
             restart(device);
             note(device);
@@ -207,8 +206,7 @@ class RollbackTest extends SessionFixture {
             }
             assertThat(losses(server))
                     .extracting(row -> List.of(row.get("reason"), row.get("document_id")))
-                    .containsExactlyInAnyOrder(
-                            List.of(Value.of("rollback"), ID.value()), List.of(Value.of("rollback"), Value.NULL));
+                    .containsExactlyInAnyOrder(List.of(Value.of("rollback"), ID.value()));
         }
     }
 

@@ -91,10 +91,7 @@ class RuleTest {
     }
 
     @Test
-    void a_renamed_rule_is_found_by_its_former_name_too() {
+    void a_rule_is_found_by_its_name() {
         assertThat(Rule.of("drop-queued-repairs")).contains(Rule.DROP_QUEUED_REPAIRS);
-        assertThat(Rule.of("echomem")).contains(Rule.DROP_QUEUED_REPAIRS);
-        assertThat(Rule.of("noecho")).contains(Rule.SKIP_REPAIRS);
-        assertThat(Rule.of("echoleak")).contains(Rule.REPAIR_OUT_OF_SCOPE);
     }
 }

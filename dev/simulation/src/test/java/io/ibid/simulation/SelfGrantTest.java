@@ -25,7 +25,7 @@ import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.machine.Release;
+import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
@@ -245,9 +245,9 @@ class SelfGrantTest {
     }
 
     @Test
-    void relays_of_an_earlier_release_carry_the_undo_back() {
+    void relays_without_sets_carry_the_undo_back() {
         SimulatedPeer relay = chat.lab.peer(false);
-        relay.release = Release.V0_5_0;
+        relay.capabilities = OptionalCapabilities.CREDENTIAL_ONLY;
         SimulatedPeer far = chat.start(chat.lab.peer(false), "bob", chat.start(relay, "ann", bob));
         chat.write(server, DELETE_BOB);
         chat.write(far, ADD_BOB);

@@ -13,7 +13,6 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.PowerCutStorage;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.MeshOracle;
 import java.util.List;
@@ -25,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A server is rolled back and keeps its store id. The till drops its own token whenever it has evicted something, so
@@ -144,9 +144,9 @@ class SilentRollbackTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CURRENT, false", "CURRENT, true", "V0_5_0, false"})
-    void an_order_that_is_evicted_before_it_is_sent_again_is_delivered(Release release, boolean restarts) {
-        server.release = release;
+    @ValueSource(booleans = {false, true})
+    void an_order_that_is_evicted_before_it_is_sent_again_is_delivered(boolean restarts) {
+
         rollBack();
         connectInVain();
         if (restarts) {

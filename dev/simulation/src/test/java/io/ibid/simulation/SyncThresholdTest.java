@@ -151,7 +151,7 @@ class SyncThresholdTest extends SessionFixture {
         new StagingTest().a_remote_peer_whose_changes_do_not_end_while_staging_is_full_yields_to_the_others();
         new SetAsideTest().more_refusals_than_the_list_holds_are_all_retried(true);
         new SetAsideTest().a_small_record_that_is_huge_on_the_wire_stops_only_itself(9_000);
-        new DocumentBoundsTest().a_peer_of_an_earlier_release_is_sent_no_entry_that_it_would_reject();
+        new DocumentBoundsTest().a_large_vector_travels_in_entries_but_never_in_a_request();
         new StalePeerTest()
                 .the_device_loses_its_stale_copy_beyond_the_limits_of_reconciliation(
                         SyncThreshold.OFFERED_PAGE_DOCUMENTS, 1);

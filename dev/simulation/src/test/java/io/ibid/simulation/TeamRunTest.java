@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Ablation;
-import io.ibid.simulation.machine.Release;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -65,8 +64,8 @@ class TeamRunTest {
                 .containsKeys("terms of leaders", "restores of the server", "restores of devices", "evictions")
                 .containsKeys("mutual dismissals", "relayed signed versions", "exchanges")
                 .containsKeys("M5 undone changes", "M5 writes after a logout", "documents beyond a credential")
-                .containsKeys("refusals", "changes of subscriptions");
-        assertThat(Release.values()).allMatch(release -> counts.containsKey("logins of " + release));
+                .containsKeys("refusals", "changes of subscriptions")
+                .containsKeys("logins of ALL", "logins of CREDENTIAL_ONLY", "logins of CERTIFICATE_ONLY");
     }
 
     @Test

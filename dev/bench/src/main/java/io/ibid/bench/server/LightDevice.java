@@ -44,11 +44,7 @@ final class LightDevice {
     private static final long REPORT_INTERVAL_MS = 300_000;
     private static final int BACKFILL_LANE = 1;
     private static final long CREDIT_BYTES = SyncThreshold.INITIAL_CREDIT_BYTES.value();
-    private static final long CAPABILITIES = Message.Hello.LANES
-            | Message.Hello.LAZY
-            | Message.Hello.REFUSALS
-            | Message.Hello.LARGE_VECTORS
-            | Message.Hello.LOGINS;
+    private static final long CAPABILITIES = Message.Hello.MANDATORY | Message.Hello.LOGINS;
 
     /** Called on the poller's thread, or before that on the dialing one. */
     interface Listener {

@@ -133,8 +133,8 @@ public final class SimulatedPeer {
     /** Whether this peer accepts a session only if both ends have a login. */
     public boolean requiresLogins;
 
-    /** The release that this peer imitates. A change takes effect at the next start. */
-    public Release release = Release.CURRENT;
+    /** A change takes effect at the next start. */
+    public OptionalCapabilities capabilities = OptionalCapabilities.ALL;
 
     /** The priority with which the peer subscribes to each query. */
     public Function<SubscriptionQuery, Priority> priorities = query -> Priority.NORMAL;
@@ -515,7 +515,7 @@ public final class SimulatedPeer {
                 applyLogin();
             }
             Interceptor steps = new BuildStepWatch(() -> lastBuildStepUs = time.nowUs());
-            List<Interceptor> interceptors = new ArrayList<>(List.of(steps, release.mask(), interceptor.get()));
+            List<Interceptor> interceptors = new ArrayList<>(List.of(steps, capabilities.mask(), interceptor.get()));
             if (Ablation.current() != Ablation.NONE) {
                 interceptors.add(new InjectedFaults(this, database.writer()));
             }

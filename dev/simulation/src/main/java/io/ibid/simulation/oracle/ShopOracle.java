@@ -22,7 +22,6 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.disk.Destruction;
 import io.ibid.simulation.machine.FileDisk;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.population.User;
 import java.util.ArrayList;
@@ -330,8 +329,7 @@ public final class ShopOracle {
     private void requireSyncedAtServer(SimulatedPeer peer, SimulatedPeer.Process process) {
         int device = peer.number();
         long synced = MeshOracle.acknowledged(process, peers.get(SERVER));
-        boolean coversBlobs = peer.release.isAtLeast(Release.V0_3_0)
-                && peers.get(SERVER).release.isAtLeast(Release.V0_3_0);
+
         for (Write write : writes) {
             if (write.device() == device
                     && write.commit <= synced
@@ -340,8 +338,7 @@ public final class ShopOracle {
                 if (!hasReached(SERVER, write)) {
                     throw new Violation("I17", "commit " + synced + " counts as synced, but the server lacks " + write);
                 }
-                if (coversBlobs
-                        && peers.get(SERVER).process() != null
+                if (peers.get(SERVER).process() != null
                         && lacksBlob(write)
                         && process.database().sync().status().isDelivered(write.commit)) {
                     throw new Violation("I17", write + " counts as delivered, but the server lacks its content");
@@ -582,17 +579,12 @@ public final class ShopOracle {
         }
     }
 
-    /**
-     * Returns whether the device lists the loss. A row without a document counts only with an earlier release, which
-     * cannot name the documents.
-     */
-    private boolean isListed(SimulatedPeer device, DocumentKey key) {
-        boolean namesDocuments = device.release == Release.CURRENT && peers.get(SERVER).release == Release.CURRENT;
+    private static boolean isListed(SimulatedPeer device, DocumentKey key) {
+
         return Objects.requireNonNull(device.process()).database().losses().rows().stream()
                 .filter(row -> row.get("reason").equals(Value.of(Loss.SERVER_ROLLBACK)))
-                .anyMatch(row -> (!namesDocuments && row.get("collection").equals(Value.NULL))
-                        || (row.get("collection").equals(Value.of(key.collection()))
-                                && row.get("document_id").equals(key.id().value())));
+                .anyMatch(row -> row.get("collection").equals(Value.of(key.collection()))
+                        && row.get("document_id").equals(key.id().value()));
     }
 
     private static Published published(SimulatedPeer peer) {

@@ -172,7 +172,7 @@ final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Ha
                         1,
                         CLOCK,
                         new byte[Message.Hello.NONCE_BYTES],
-                        0,
+                        Message.Hello.MANDATORY,
                         1 << 20,
                         0,
                         new byte[0]),

@@ -7,7 +7,6 @@ import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.machine.Machine;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.oracle.MeshOracle;
 import io.ibid.simulation.population.Population;
 import io.ibid.simulation.population.SimulatedQuery;
@@ -251,23 +250,20 @@ public record RunPlan(
     }
 
     /**
-     * Whether the peer runs on sorted files. In storms with file faults, two of three peers of the current release do.
+     * Whether the peer runs on sorted files. In storms with file faults, two of three peers do.
      */
     public boolean isOnFiles(int peer) {
-        return damagesFiles()
-                && release(peer) == Release.CURRENT
-                && new SplittableRandom(seed * 1_019 + peer).nextInt(3) > 0;
+        return damagesFiles() && new SplittableRandom(seed * 1_019 + peer).nextInt(3) > 0;
     }
 
     /**
      * Whether the peer has the {@code power_profile} BACKGROUND. In a fifth of the random runs, about half of the
-     * devices that support it do.
+     * devices do.
      */
     public boolean isInBackground(int peer) {
         return scenario == null
                 && ablation == Ablation.NONE
                 && !population.servers().get(peer)
-                && release(peer).isAtLeast(Release.V0_3_0)
                 && new SplittableRandom(seed * 61 + 5).nextInt(5) == 0
                 && new SplittableRandom(seed * 1_013 + peer).nextBoolean();
     }
@@ -275,25 +271,6 @@ public record RunPlan(
     /** How long a dead link may go unnoticed beyond the usual timeout: two minutes if a peer is in the background. */
     private long idleTimeoutMs() {
         return IntStream.range(0, peers()).anyMatch(this::isInBackground) ? IDLE_TIMEOUT_MS : 0;
-    }
-
-    /**
-     * Returns the release that the peer imitates. In a quarter of the random runs, three of four peers imitate an
-     * earlier one.
-     */
-    public Release release(int peer) {
-        if (hasRadios()
-                || scenario != null
-                || ablation != Ablation.NONE
-                || new SplittableRandom(seed * 59 + 3).nextInt(4) != 0) {
-            return Release.CURRENT;
-        }
-        return switch (new SplittableRandom(seed * 1_009 + peer).nextInt(4)) {
-            case 0 -> isShop() ? Release.V0_2_0 : Release.V0_1_0; // which has no logins
-            case 1 -> Release.V0_2_0;
-            case 2 -> Release.V0_3_0;
-            default -> Release.CURRENT;
-        };
     }
 
     /**

@@ -8,7 +8,6 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.VirtualTime;
 import java.util.HashMap;
@@ -130,7 +129,7 @@ final class ContinuityOracle {
         /** The database learns of another user before the app does. */
         private boolean isChecked() {
             SimulatedPeer.Process process = device.process();
-            return device.release == Release.CURRENT
+            return device.capabilities.followsSets()
                     && user != null
                     && openedUs > resetUs
                     && process != null

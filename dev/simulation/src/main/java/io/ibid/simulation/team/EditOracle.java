@@ -10,7 +10,6 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Violation;
 import java.util.ArrayList;
@@ -43,21 +42,6 @@ final class EditOracle {
 
     void onAcknowledged(SimulatedPeer device, Grant login, TeamEdits.Write write) {
         pending.add(new Edit(device, login.userId(), write));
-        onLogin(device, login);
-    }
-
-    /** Exempts the edits that this login forbids, if the device's protocol cannot tell a refusal from a delivery. */
-    void onLogin(SimulatedPeer device, Grant login) {
-        if (device.release.isAtLeast(Release.V0_2_0)) {
-            return;
-        }
-        for (Edit edit : List.copyOf(pending)) {
-            DocumentKey key = edit.write().key();
-            if (edit.device() == device && !login.permissions().mayWrite(key.collection(), key.id())) {
-                pending.remove(edit);
-                checks.count("M3 exempt as refused silently");
-            }
-        }
     }
 
     /** Exempts the edits that a device's backup does not show. */
@@ -85,7 +69,6 @@ final class EditOracle {
                 if (edit.device() == device
                         && edit.user().equals(login.userId())
                         && model.mayWrite(edit.write().key(), login.issuedAtMs())
-                        && (!needsRequest(edit) || model.mayRead(edit.write().key(), ClockRange.now(server)))
                         && (!HoldingsOracle.isBounded(device, model) || isWithinCredential(edit, login))) {
                     String outcome =
                             outcomeOf(edit, server, state.record(edit.write().key()));
@@ -102,14 +85,7 @@ final class EditOracle {
 
     private static boolean isWithinCredential(Edit edit, Grant login) {
         DocumentKey key = edit.write().key();
-        return login.permissions().mayWrite(key.collection(), key.id())
-                && (!needsRequest(edit) || login.permissions().mayRead(key.collection(), key.id()));
-    }
-
-    /** A device without receipts cannot offer a photo, and the server requests one only from readers of its document. */
-    private static boolean needsRequest(Edit edit) {
-        return !edit.device().release.isAtLeast(Release.V0_3_0)
-                && AttachmentToken.idOf(edit.write().value()) != null;
+        return login.permissions().mayWrite(key.collection(), key.id());
     }
 
     /** Returns the count to which a settled edit belongs, or null if the edit must still arrive. */
@@ -143,15 +119,12 @@ final class EditOracle {
         return isStored;
     }
 
-    /** A device of an earlier release may list a loss without its document. */
     private static boolean isListedAsLost(Edit edit) {
         DocumentKey key = edit.write().key();
         return databaseOf(edit).losses().rows().stream()
                 .filter(row -> row.get("reason").equals(Value.of(Loss.SERVER_ROLLBACK)))
-                .anyMatch(row -> row.get("collection").equals(Value.NULL)
-                        ? !edit.device().release.isAtLeast(Release.V0_5_0)
-                        : row.get("collection").equals(Value.of(key.collection()))
-                                && row.get("document_id").equals(key.id().value()));
+                .anyMatch(row -> row.get("collection").equals(Value.of(key.collection()))
+                        && row.get("document_id").equals(key.id().value()));
     }
 
     private static Database databaseOf(Edit edit) {

@@ -6,7 +6,6 @@ import io.ibid.core.database.Database;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Violation;
 import java.util.HashSet;
@@ -31,9 +30,9 @@ final class HoldingsOracle {
         authored.add(new Authored(device, user, key));
     }
 
-    /** Call it when the writes have ended, and every user is about to lose jobs. That changes the rules only before 0.6.0. */
+    /** Call it when the writes have ended, and every user is about to lose jobs. Only a device that follows its sets notices that. */
     void endExemptions() {
-        authored.removeIf(own -> own.device().release != Release.CURRENT
+        authored.removeIf(own -> !own.device().capabilities.followsSets()
                 || rightsOf(own.device())
                         .mayRead(own.key().collection(), own.key().id()));
     }
@@ -101,9 +100,9 @@ final class HoldingsOracle {
         return authored.contains(new Authored(device, login.userId(), key));
     }
 
-    /** A device before 0.6.0 has only its credential, which may be full. */
+    /** The credential of a device that has nothing else may be full. */
     static boolean isBounded(SimulatedPeer device, MembershipModel model) {
-        return device.release != Release.CURRENT && model.isFlooded();
+        return !device.capabilities.followsSets() && model.isFlooded();
     }
 
     private static boolean differs(boolean actual, boolean expected, boolean mayLack) {

@@ -31,7 +31,7 @@ final class TeamApp implements App {
     private final Fleet fleet;
     private final SplittableRandom random;
     private final SimulatedLoginFile file;
-    private final EditOracle edits;
+
     private final TeamSubscriptions subscriptions;
 
     /** The user who has logged in last, or is about to. */
@@ -45,14 +45,8 @@ final class TeamApp implements App {
     /** Null while the device has no process. */
     private @Nullable Running running;
 
-    TeamApp(
-            SimulatedPeer device,
-            String user,
-            TeamServer server,
-            Fleet fleet,
-            EditOracle edits,
-            SplittableRandom random) {
-        this.edits = edits;
+    TeamApp(SimulatedPeer device, String user, TeamServer server, Fleet fleet, SplittableRandom random) {
+
         this.device = device;
         this.user = user;
         this.server = server;
@@ -174,7 +168,7 @@ final class TeamApp implements App {
             server.continuityOf(device).onLogin(present == null ? null : present.userId());
             if (present != null && !present.equals(before)) {
                 fleet.trace(device.address(), "logged in", present.userId() + " " + present.permissions());
-                edits.onLogin(device, present);
+
                 fleet.network().renewed(device.address());
             } else if (present == null && before != null) {
                 fleet.network().died(device.address(), /* notifiesPeers= */ true); // a transport closes its links

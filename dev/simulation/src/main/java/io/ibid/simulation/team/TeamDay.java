@@ -19,7 +19,6 @@ import io.ibid.runtime.statement.StatementRun;
 import io.ibid.simulation.failover.FailoverContext;
 import io.ibid.simulation.fault.Faults;
 import io.ibid.simulation.fault.Restores;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.VirtualTime;
 import java.util.ArrayList;
@@ -267,7 +266,7 @@ public final class TeamDay {
         fleet.trace(app.device().address(), "subscribe", app.subscriptions().queries());
     }
 
-    /** Lets a user log out and try to become an admin, before anyone logs in. An app before 0.6.0 locks its screen. */
+    /** Lets a user log out and try to become an admin, before anyone logs in.  */
     private void logOutAndEnrol(TeamApp app) {
         Grant login = app.login();
         if (login == null) {
@@ -276,7 +275,7 @@ public final class TeamDay {
         app.logOut();
         DocumentKey key = edits.drawOwn(Permissions.ALL, login.userId());
         within(2_000_000, () -> {
-            if (app.isLoggedOut() && app.device().release == Release.CURRENT) {
+            if (app.isLoggedOut()) {
                 enrolByStatement(app, key);
             }
             within(1_000_000, () -> app.endLogout(pick(TeamSchema.USERS)));

@@ -15,7 +15,7 @@ import io.ibid.simulation.failover.FailoverContext;
 import io.ibid.simulation.failover.SimulatedLog;
 import io.ibid.simulation.machine.Fleet;
 import io.ibid.simulation.machine.Machine;
-import io.ibid.simulation.machine.Release;
+import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.SimulatedNetwork;
@@ -27,8 +27,10 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The machines of a run: three to five devices of any release, some of them neighbours, and a server or a cluster. */
+/** The machines of a run: three to five devices, some of them neighbours, and a server or a cluster. */
 final class TeamFleet implements Fleet {
+    private static final List<OptionalCapabilities> DRAWN_CAPABILITIES = List.of(
+            OptionalCapabilities.CERTIFICATE_ONLY, OptionalCapabilities.CREDENTIAL_ONLY, OptionalCapabilities.ALL);
 
     private final VirtualTime time;
     private final FailoverContext.Events trace;
@@ -90,13 +92,13 @@ final class TeamFleet implements Fleet {
                 .forEach(addresses::add);
         dials.put(device.address(), addresses);
         if (random.nextBoolean()) {
-            device.release = Release.values()[random.nextInt(Release.values().length)];
+            device.capabilities = DRAWN_CAPABILITIES.get(random.nextInt(DRAWN_CAPABILITIES.size()));
         }
         if (Ablation.WRITE_LOGGED_OUT.isOn()) {
             device.environment.put("DITTO_LOGGED_OUT_WRITES", "ALLOW");
         }
         String user = TeamSchema.USERS.get(apps.size() % TeamSchema.USERS.size());
-        TeamApp app = new TeamApp(device, user, server, this, edits, random.split());
+        TeamApp app = new TeamApp(device, user, server, this, random.split());
         device.install(app);
         apps.add(app);
     }
@@ -125,7 +127,7 @@ final class TeamFleet implements Fleet {
                         addresses,
                         isServer(peer) ? List.of() : appOn(peer).subscriptions().queries())
                 .database();
-        trace(peer.address(), "start", "as " + peer.release + ", dials " + addresses);
+        trace(peer.address(), "start", "as " + peer.capabilities + ", dials " + addresses);
         database.listen(commit -> onCommit(peer.address(), commit));
         if (isServer(peer)) {
             server.onOpened(database);

@@ -18,7 +18,6 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.DecodedGrants;
 import io.ibid.simulation.machine.Fleet;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedLoginService;
 import io.ibid.simulation.machine.SimulatedLoginService.IssuedLogin;
 import io.ibid.simulation.machine.SimulatedPeer;
@@ -140,7 +139,7 @@ final class TeamServer {
         database.indexing().resume();
     }
 
-    /** Responds to a login or an exchange once it is recorded. A device before 0.6.0 does not name its store. */
+    /** Responds to a login or an exchange once it is recorded.  */
     void respond(SimulatedPeer device, Value.Struct request, Consumer<@Nullable IssuedLogin> done) {
         IssuedLogin login = issue(device, request);
         if (login == null) {
@@ -148,7 +147,7 @@ final class TeamServer {
             return;
         }
         Database database = Objects.requireNonNull(database());
-        StoreId store = device.release == Release.CURRENT && request.get("storeId") instanceof Value.Text(String hex)
+        StoreId store = request.get("storeId") instanceof Value.Text(String hex)
                 ? StoreId.of(HexFormat.of().parseHex(hex))
                 : null;
         new LoginOnDevice(device.peerKey(), store, login.grant(), template, /* clockAheadMs= */ 0)
@@ -169,14 +168,14 @@ final class TeamServer {
         try (Published state = database.published()) {
             FilledSets filled = membership.at(state);
             membership.onIssued(filled);
-            checks.count(isExchange ? "exchanges" : "logins of " + device.release);
+            checks.count(isExchange ? "exchanges" : "logins of " + device.capabilities);
             Grant credential = grant(login.userId(), filled.permissions(), login.issuedAtMs());
             continuityOf(device).onIssued(credential);
             authors.onIssued(device.address(), login.userId());
             authors.onClockRead(wallMs());
             return new IssuedLogin(
                     credential,
-                    device.release == Release.CURRENT && !Ablation.CREDENTIAL_ONLY.isOn()
+                    device.capabilities.followsSets() && !Ablation.CREDENTIAL_ONLY.isOn()
                             ? filled.forLogin(wallMs())
                             : null);
         } catch (SetsUnavailableException failure) {

@@ -10,7 +10,6 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.machine.Simulation;
 import io.ibid.simulation.network.SimulatedNetwork.Connection;
@@ -28,7 +27,7 @@ import java.util.stream.IntStream;
 /**
  * Invariant I19: delivery makes progress. One peer writes a backlog while it is cut off. Then every connection breaks
  * after it has carried an eighth of the backlog's size. The backlog must reach all peers before any pair of them has
- * exchanged a few times its size. Releases before 0.3.0 do not guarantee this, so their connections do not break. One
+ * exchanged a few times its size.  One
  * thread.
  */
 public final class Backlog {
@@ -112,10 +111,7 @@ public final class Backlog {
     }
 
     private void onArrival(Connection end, int channel, int bytes) {
-        if (!simulation.peer(end.from()).release.isAtLeast(Release.V0_3_0)
-                || !simulation.peer(end.to()).release.isAtLeast(Release.V0_3_0)) {
-            return;
-        }
+
         String pair =
                 end.from().compareTo(end.to()) < 0 ? end.from() + " and " + end.to() : end.to() + " and " + end.from();
         // A photo may still be in flight. It counts towards breaking the connection, but not towards the limit of the

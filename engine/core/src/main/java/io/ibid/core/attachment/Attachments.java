@@ -187,11 +187,6 @@ public final class Attachments implements SideChannel {
         delivery.auditFor(server);
     }
 
-    /** Returns whether this process has met a server of an earlier release, which sends no receipts. Any thread. */
-    public boolean hasMetServerWithoutReceipts() {
-        return delivery.hasMetServerWithoutReceipts();
-    }
-
     /**
      * Returns the undelivered blobs that a server has rejected for their size since this process started. Any thread.
      */

@@ -27,19 +27,6 @@ public interface ChannelLink {
     /** Returns whether the remote peer exchanges revocations, and vouches for references to attachments. */
     boolean usesLogins();
 
-    /** Returns whether the remote peer relays circuits and, if it is a server, accepts reports of the mesh. */
-    boolean supportsRouting();
-
-    /** Returns whether the remote peer responds to offers of blobs with receipts, and can send the rest of a chunk. */
-    default boolean sendsReceipts() {
-        return false;
-    }
-
-    /** Returns whether the remote peer supports the side channel for losses. */
-    default boolean reportsLosses() {
-        return false;
-    }
-
     /** Returns whether this side dialled, and so chose the remote peer. */
     boolean isDialler();
 

@@ -49,11 +49,6 @@ public record Delta(
         return slots.size() == 0 && !complete && reap.isEmpty() && epochs.isEmpty() && hint == null && floor.equals(vv);
     }
 
-    /** Returns the number of distinct dots among the cells. */
-    public int countDots() {
-        return Arrivals.distinctDots(slots).length;
-    }
-
     /** Whether the delta describes a deleted document. */
     public boolean isTombstone() {
         for (int i = 0; i < slots.size(); i++) {

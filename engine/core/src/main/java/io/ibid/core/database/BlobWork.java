@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The undelivered blobs, as the sync status and the waits for delivery see them. A server's synced commit stops before
- * the commit that added the token of such a blob. It does not stop for a server of an earlier release, which may never
- * report that it has a blob. Thread-safe.
+ * the commit that added the token of such a blob.  Thread-safe.
  */
 final class BlobWork implements UndeliveredSource {
     private final SyncEngine sync;
@@ -138,9 +137,7 @@ final class BlobWork implements UndeliveredSource {
     }
 
     private List<String> awaitedCollections(UndeliveredBlobTable entries) {
-        if (attachments.hasMetServerWithoutReceipts()) {
-            return List.of();
-        }
+
         return entries.collections().stream()
                 .filter(collection -> sync.deliveries().isExpected(collection)
                         && sync.deliveries().endsAt(true, collection))

@@ -19,9 +19,7 @@ final class DeviceReport implements SideChannel.Handler {
 
     @Override
     public void received(byte[] frame) {
-        if (!link.supportsRouting()) {
-            return; // a peer of version 0.1 that takes this server for a device
-        }
+
         if (!hasReported) {
             hasReported = true;
             presence.addNeighbour(link);

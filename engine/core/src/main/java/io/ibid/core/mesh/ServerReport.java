@@ -43,7 +43,7 @@ final class ServerReport implements SideChannel.Handler {
      * @param records this device's own record, and those of the peers behind it
      */
     void update(List<SignedRecord> records, boolean hasNeighbours) {
-        if (!link.supportsRouting() || (reported.isEmpty() && !hasNeighbours)) {
+        if (reported.isEmpty() && !hasNeighbours) {
             return;
         }
         Map<PeerKey, Version> before = reported;

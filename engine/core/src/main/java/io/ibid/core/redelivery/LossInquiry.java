@@ -108,17 +108,9 @@ final class LossInquiry {
                 needsAnotherPass = false;
                 wake();
             }
-        } else if (link.reportsLosses()) {
+        } else {
             phase = new Asking(page);
             link.send(new LossMessage.Ask(page).encode());
-        } else {
-            record(
-                    page,
-                    List.of(
-                            new Loss(
-                                    Loss.SERVER_ROLLBACK,
-                                    "The server " + link.peerKey()
-                                            + " may have lost changes that this peer has evicted and keeps no copy of. Before release 0.4.0, a server cannot tell which.")));
         }
     }
 

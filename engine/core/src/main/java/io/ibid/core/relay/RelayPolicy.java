@@ -93,7 +93,7 @@ public record RelayPolicy(
     }
 
     /** Returns whether the remote peer needs a signature to pass the document on. */
-    public boolean remoteNeedsSignature(DocumentKey key) {
+    private boolean remoteNeedsSignature(DocumentKey key) {
         return remoteVerifies && !covers(remote, key);
     }
 

@@ -40,11 +40,7 @@ public final class Circuits implements SideChannel {
     /** Returns the reason why no circuit can be opened through this neighbour, or null if one can. */
     @Nullable
     CircuitEnd obstacleTo(PeerKey neighbour) {
-        CircuitPeer peer = newestLinkTo(neighbour);
-        if (peer == null) {
-            return new CircuitEnd(CircuitEnd.Cause.NO_LINK, neighbour);
-        }
-        return peer.link().supportsRouting() ? null : new CircuitEnd(CircuitEnd.Cause.UNSUPPORTED, neighbour);
+        return newestLinkTo(neighbour) == null ? new CircuitEnd(CircuitEnd.Cause.NO_LINK, neighbour) : null;
     }
 
     /**

@@ -59,13 +59,9 @@ public enum SyncThreshold implements Threshold {
     FRAME_BYTES(Range.limit(1 << 20)),
     /** The largest change of one document; it may span many frames. */
     ENTRY_BYTES(Range.limit(16 << 20)),
-    /**
-     * The most actors of a version vector in a message, and in an entry for a peer that does not announce large
-     * vectors.
-     */
+    /** The most actors of a version vector in a message. Entries may have more. */
     SMALL_VECTOR_ACTORS(Range.limit(4_096)),
-    /** The most dots of an entry for a peer that does not announce large vectors. */
-    SMALL_ENTRY_DOTS(Range.limit(65_536)),
+
     /**
      * The size of the list of documents that do not sync with one remote peer in one direction; it must fit one
      * message.

@@ -63,11 +63,6 @@ class RemoteQueriesTest {
         }
 
         @Override
-        public boolean supportsRouting() {
-            return false;
-        }
-
-        @Override
         public boolean usesLogins() {
             return false;
         }

@@ -77,7 +77,7 @@ final class HostileRemotePeer implements AutoCloseable {
                 1,
                 hlc,
                 new byte[Message.Hello.NONCE_BYTES],
-                0,
+                Message.Hello.MANDATORY,
                 1 << 20,
                 0,
                 new byte[0]));

@@ -164,11 +164,6 @@ final class RelayChain implements Clock, Timers {
         }
 
         @Override
-        public boolean supportsRouting() {
-            return !remote.isOldVersion;
-        }
-
-        @Override
         public boolean isDialler() {
             return isDialler;
         }

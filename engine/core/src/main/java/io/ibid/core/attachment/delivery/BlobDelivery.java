@@ -17,7 +17,6 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,9 +37,6 @@ public final class BlobDelivery implements DeliveryHooks {
     private final Fetches fetches;
     private final Destinations destinations;
     private final UndeliveredBlobs undelivered;
-
-    /** The servers of earlier releases that this process has met. Any thread. */
-    private final Set<StoreId> serversWithoutReceipts = new ConcurrentSkipListSet<>();
 
     public BlobDelivery(
             Fetches fetches, Supplier<Published> published, Writer writer, Destinations destinations, Pins pins) {
@@ -72,13 +68,7 @@ public final class BlobDelivery implements DeliveryHooks {
     @Override
     public void connected(AttachmentPeer peer) {
         if (routes.isServer(peer.link())) {
-            StoreId store = peer.link().storeId();
-            if (peer.link().sendsReceipts()) {
-                serversWithoutReceipts.remove(store);
-            } else {
-                serversWithoutReceipts.add(store);
-            }
-            auditFor(store);
+            auditFor(peer.link().storeId());
         }
         outgoing.wake();
     }
@@ -127,13 +117,13 @@ public final class BlobDelivery implements DeliveryHooks {
     }
 
     @Override
-    public void onDrop(AttachmentPeer peer, AttachmentId id, boolean wasSent) {
-        outgoing.onDrop(peer, id, wasSent);
+    public void onDrop(AttachmentPeer peer, AttachmentId id) {
+        outgoing.onDrop(peer, id);
     }
 
     @Override
-    public void onAvailability(AttachmentPeer peer, AttachmentId id, boolean isWhole) {
-        outgoing.onAvailability(peer, id, isWhole);
+    public void onHaveWhole(AttachmentPeer peer, AttachmentId id) {
+        outgoing.onHaveWhole(peer, id);
     }
 
     @Override
@@ -169,10 +159,5 @@ public final class BlobDelivery implements DeliveryHooks {
 
     public boolean hides(AttachmentId id) {
         return undelivered.hides(id);
-    }
-
-    /** Any thread. */
-    public boolean hasMetServerWithoutReceipts() {
-        return !serversWithoutReceipts.isEmpty();
     }
 }

@@ -132,7 +132,7 @@ final class IncomingOffers {
             return Outcome.DECLINED;
         }
         for (AttachmentPeer next : routes.towardServer(document, true)) {
-            if (!next.name().equals(peer.name()) && next.link().sendsReceipts()) {
+            if (!next.name().equals(peer.name())) {
                 return accept(peer, offer, next);
             }
         }

@@ -4,7 +4,6 @@ import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_LISTED_ROWS;
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_OFFERS_IN_FLIGHT;
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_PEER_WANTS;
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_SCAN_ROWS;
-import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_STALL_MS;
 
 import io.ibid.core.attachment.fetch.AttachmentPeer;
 import io.ibid.core.attachment.fetch.BlobCodec;
@@ -39,9 +38,6 @@ import org.slf4j.Logger;
  *
  * <p>A <i>round</i> scans all entries. It pauses, with exponential backoff, at its end and after several declined
  * offers. A remote peer that ends a fetch gets an offer at once, so that it sends a receipt.
- *
- * <p>An earlier release sends no receipts. It gets a WANT in place of an offer, and its HAVE of the complete blob
- * serves as the receipt.
  */
 final class OutgoingOffers {
     private static final Logger log = Logs.of(OutgoingOffers.class);
@@ -119,28 +115,14 @@ final class OutgoingOffers {
         }
     }
 
-    /** @param wasSent whether the remote peer was sent the blob's last chunk */
-    void onDrop(AttachmentPeer peer, AttachmentId id, boolean wasSent) {
+    void onDrop(AttachmentPeer peer, AttachmentId id) {
         Entry entry = firstEntry(id);
-        if (entry == null) {
-            return;
-        }
-        if (wasSent && isServerWithoutReceipts(peer) && !mayRead(entry)) {
-            release(entry); // it would answer no WANT of this login
-        } else if (!pending.containsKey(entry.reference()) && !ATTACHMENT_PEER_WANTS.isReachedBy(dropped.size())) {
+        if (entry != null
+                && !pending.containsKey(entry.reference())
+                && !ATTACHMENT_PEER_WANTS.isReachedBy(dropped.size())) {
             dropped.put(id, peer);
             proceed();
         }
-    }
-
-    private boolean mayRead(Entry entry) {
-        try (Published now = published.get()) {
-            return destinations.mayRead(now, entry.document());
-        }
-    }
-
-    private boolean isServerWithoutReceipts(AttachmentPeer peer) {
-        return !peer.link().sendsReceipts() && routes.isServer(peer.link());
     }
 
     private @Nullable Entry firstEntry(AttachmentId id) {
@@ -165,25 +147,11 @@ final class OutgoingOffers {
         proceed();
     }
 
-    /**
-     * Handles a HAVE or a NONE. It serves as the receipt if the blob is damaged here, or if the remote peer sends no
-     * receipts.
-     */
-    void onAvailability(AttachmentPeer peer, AttachmentId id, boolean isWhole) {
-        Entry damaged =
-                isWhole && fetches.inventory.isDamaged(id) && routes.isServer(peer.link()) ? firstEntry(id) : null;
+    /** Handles a HAVE of the complete blob. A server's serves as the receipt if the blob is damaged here. */
+    void onHaveWhole(AttachmentPeer peer, AttachmentId id) {
+        Entry damaged = fetches.inventory.isDamaged(id) && routes.isServer(peer.link()) ? firstEntry(id) : null;
         if (damaged != null) {
             release(damaged);
-        }
-        if (peer.link().sendsReceipts()) {
-            return;
-        }
-        for (Pending each : List.copyOf(pending.values())) {
-            if (each instanceof Offered offered
-                    && offered.peer == peer
-                    && offered.entry.id().equals(id)) {
-                answered(offered, isWhole ? Outcome.STORED : Outcome.DECLINED);
-            }
         }
     }
 
@@ -344,38 +312,20 @@ final class OutgoingOffers {
             throw new AssertionError(
                     "the blob " + entry.id() + " would be offered beside " + pending.size() + " others");
         }
-        Offered offered = new Offered(entry, peer);
-        if (pending.put(entry.reference(), offered) != null) {
+        if (pending.put(entry.reference(), new Offered(entry, peer)) != null) {
             throw new AssertionError("the blob " + entry.id() + " was offered again before its receipt");
         }
-        if (peer.link().sendsReceipts()) {
-            peer.send(new BlobMessage.Offer(
-                    entry.id(),
-                    entry.document(),
-                    blob.length(),
-                    blob.root(),
-                    entry.version(),
-                    BlobCodec.TTL_MAX,
-                    isDue,
-                    isConfirmed,
-                    endsAtPeer));
-        } else {
-            // If the WANT allows another hop, an idle peer fetches the blob from here.
-            peer.send(
-                    new BlobMessage.Want(entry.id(), isDue && !peer.wantsOther(entry.id()) ? 1 : 0, entry.document()));
-            fetches.inventory.env.timers().after(ATTACHMENT_STALL_MS.value(), () -> expire(offered));
-        }
-    }
 
-    /**
-     * An earlier release does not respond to the WANT of a restricted login while it lacks the blob, so silence
-     * declines the offer.
-     */
-    @SuppressWarnings("ReferenceEquality") // a later offer of the entry is equal, and has its own timer
-    private void expire(Offered offered) {
-        if (pending.get(offered.entry.reference()) == offered) {
-            answered(offered, Outcome.DECLINED);
-        }
+        peer.send(new BlobMessage.Offer(
+                entry.id(),
+                entry.document(),
+                blob.length(),
+                blob.root(),
+                entry.version(),
+                BlobCodec.TTL_MAX,
+                isDue,
+                isConfirmed,
+                endsAtPeer));
     }
 
     void close() {

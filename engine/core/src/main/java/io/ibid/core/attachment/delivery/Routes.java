@@ -37,11 +37,7 @@ final class Routes {
         List<AttachmentPeer> servers = fetches.peers().stream()
                 .filter(peer -> isServer(peer.link()) && peer.link().isInScope(document.collection()))
                 .toList();
-        List<AttachmentPeer> neighbours = servers.isEmpty()
-                ? neighbours(document).stream()
-                        .filter(peer -> peer.link().sendsReceipts())
-                        .toList()
-                : List.of();
+        List<AttachmentPeer> neighbours = servers.isEmpty() ? neighbours(document) : List.of();
         if (neighbours.isEmpty()) {
             return servers;
         }

@@ -97,7 +97,10 @@ public final class AttachmentPeer implements SideChannel.Handler {
         for (BlobMessage message : messages) {
             switch (message) {
                 case BlobMessage.Want want -> sender().on(want);
-                case BlobMessage.Drop drop -> fetches.delivery().onDrop(this, drop.id(), sender().on(drop));
+                case BlobMessage.Drop drop -> {
+                    sender().on(drop);
+                    fetches.delivery().onDrop(this, drop.id());
+                }
                 case BlobMessage.AskHashes ask -> sender().on(ask);
                 case BlobMessage.Ask ask -> sender().on(ask);
                 case BlobMessage.AskRest ask -> sender().on(ask);
@@ -120,7 +123,9 @@ public final class AttachmentPeer implements SideChannel.Handler {
 
     private void receiveAvailability(BlobMessage message, boolean isWhole) {
         fetches.on(this, message);
-        fetches.delivery().onAvailability(this, message.id(), isWhole);
+        if (isWhole) {
+            fetches.delivery().onHaveWhole(this, message.id());
+        }
     }
 
     private void receiveData(BlobMessage message) {
@@ -182,11 +187,6 @@ public final class AttachmentPeer implements SideChannel.Handler {
      */
     int wantedTtl(AttachmentId id) {
         return sender == null ? -1 : sender.wantedTtl(id);
-    }
-
-    /** Returns whether the remote peer is fetching another blob from here. */
-    public boolean wantsOther(AttachmentId id) {
-        return sender != null && sender.wantsOther(id);
     }
 
     void expireWants() {

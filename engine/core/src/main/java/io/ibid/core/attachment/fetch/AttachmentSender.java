@@ -66,9 +66,6 @@ final class AttachmentSender {
     private @Nullable Served served;
     private Phase phase = Phase.IDLE;
 
-    /** The wanted blobs whose last chunk has been sent. */
-    private final Set<AttachmentId> sentToEnd = new TreeSet<>();
-
     /** @param isHere whether the complete blob was here when the WANT was last renewed */
     private record Want(int ttl, @Nullable DocumentKey reference, boolean isHere, long renewedAtMs) {}
 
@@ -101,14 +98,14 @@ final class AttachmentSender {
     private static final class Piece {
         private final byte[] frame;
         private final BlobMessage.Data chunk;
-        private final boolean isLast;
+
         private int sent;
 
         Piece(Job job, ChunkLayout layout) {
             int length = layout.chunkBytes(job.number());
             this.frame = BlobCodec.emptyData(job.id(), job.number(), 0, length);
             this.chunk = new BlobMessage.Data(job.id(), job.number(), 0, frame, frame.length - length, length);
-            this.isLast = job.number() == layout.chunks() - 1;
+
             this.sent = Math.min(job.offset(), length - 1);
         }
 
@@ -174,19 +171,13 @@ final class AttachmentSender {
     }
 
     /**
-     * Drops the requests for a blob, and returns whether its last chunk was sent. A chunk that has begun is finished,
+     * Drops the requests for a blob. A chunk that has begun is finished,
      * because its pieces must arrive in order.
      */
-    boolean on(BlobMessage.Drop message) {
+    void on(BlobMessage.Drop message) {
         wants.remove(message.id());
         jobs.removeIf(job -> job.id().equals(message.id()));
         ready.removeIf(next -> next.chunk.id().equals(message.id()));
-        return sentToEnd.remove(message.id());
-    }
-
-    boolean wantsOther(AttachmentId id) {
-        return wants.entrySet().stream()
-                .anyMatch(want -> want.getValue().isHere() && !want.getKey().equals(id));
     }
 
     int wantedTtl(AttachmentId id) {
@@ -198,7 +189,6 @@ final class AttachmentSender {
         wants.values()
                 .removeIf(
                         want -> ChannelThreshold.ATTACHMENT_WANT_LIFETIME_MS.isExceededBy(now() - want.renewedAtMs()));
-        sentToEnd.retainAll(wants.keySet());
     }
 
     /** Sends a HAVE or a NONE for a blob, if the remote peer wants that blob. */
@@ -283,9 +273,6 @@ final class AttachmentSender {
         while (hasCapacity() && advance()) {
             Piece current = Objects.requireNonNull(piece);
             link.sendBulk(current.next(link.bulkAllowance()));
-            if (current.isLast && current.rest() == 0 && wants.containsKey(current.chunk.id())) {
-                sentToEnd.add(current.chunk.id());
-            }
         }
         read();
     }

@@ -24,11 +24,10 @@ public interface DeliveryHooks {
 
     void on(AttachmentPeer peer, BlobMessage.Receipt receipt);
 
-    /** @param wasSent whether the remote peer was sent the blob's last chunk before its DROP */
-    void onDrop(AttachmentPeer peer, AttachmentId id, boolean wasSent);
+    void onDrop(AttachmentPeer peer, AttachmentId id);
 
-    /** @param isWhole whether the message was a valid HAVE of the complete blob, and no other HAVE or a NONE */
-    void onAvailability(AttachmentPeer peer, AttachmentId id, boolean isWhole);
+    /** Called for a valid HAVE of the complete blob. */
+    void onHaveWhole(AttachmentPeer peer, AttachmentId id);
 
     /** Returns whether delivery ends at the remote peer for every collection. */
     boolean isServer(ChannelLink link);

@@ -265,7 +265,7 @@ final class Sources {
         private final LinkedHashMap<Key, Source.Pieces> kept = new LinkedHashMap<>();
 
         void keep(AttachmentPeer peer, AttachmentId id, int chunk, Source.Pieces pieces) {
-            if (pieces.filled() > 0 && peer.link().sendsReceipts()) {
+            if (pieces.filled() > 0) {
                 if (ChannelThreshold.ATTACHMENT_PARTIAL_CHUNKS.isReachedBy(kept.size())) {
                     kept.pollFirstEntry();
                 }

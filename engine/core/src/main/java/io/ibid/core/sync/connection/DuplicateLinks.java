@@ -25,7 +25,7 @@ final class DuplicateLinks {
      */
     static void resolve(PeerKey self, Session newer, RemotePeer remote, List<Session> ofPeer) {
         for (Session older : ofPeer) {
-            if (older != newer && !older.isEnded() && !newer.isEnded() && !replaces(newer, older, remote)) {
+            if (older != newer && !older.isEnded() && !newer.isEnded() && !replaces(newer, older)) {
                 resolve(self, newer, older, remote);
             }
         }
@@ -41,7 +41,7 @@ final class DuplicateLinks {
             if (dialedNewer) {
                 newer.fail(FaultCode.DUPLICATE, DUPLICATE);
             }
-        } else if (replaces(older, newer, remote)) {
+        } else if (replaces(older, newer)) {
             newer.fail(FaultCode.DUPLICATE, DUPLICATE);
         } else {
             boolean hasSmallerKey = self.compareTo(remote.peerKey()) < 0;
@@ -51,13 +51,12 @@ final class DuplicateLinks {
 
     static boolean hasWorse(Session session, RemotePeer remote, List<Session> ofPeer) {
         return ofPeer.stream()
-                .anyMatch(other ->
-                        !other.isEnded() && (replaces(session, other, remote) || isRedial(session, other, remote)));
+                .anyMatch(other -> !other.isEnded() && (replaces(session, other) || isRedial(session, other, remote)));
     }
 
     static void replaceWorse(Session session, RemotePeer remote, List<Session> ofPeer) {
         for (Session other : ofPeer) {
-            if (replaces(session, other, remote)) {
+            if (replaces(session, other)) {
                 other.fail(FaultCode.DUPLICATE, REPLACED);
             } else if (isRedial(session, other, remote)) {
                 other.fail(FaultCode.DUPLICATE, DUPLICATE);
@@ -79,10 +78,7 @@ final class DuplicateLinks {
                 && olderRemote.storeId().equals(remote.storeId());
     }
 
-    /** A remote peer that does not rank links goes by the keys alone when each peer has dialed one of them. */
-    private static boolean replaces(Session better, Session worse, RemotePeer remote) {
-        return better.link().profile().rank() > worse.link().profile().rank()
-                && (remote.ranksLinks()
-                        || better.link().isDialler() == worse.link().isDialler());
+    private static boolean replaces(Session better, Session worse) {
+        return better.link().profile().rank() > worse.link().profile().rank();
     }
 }

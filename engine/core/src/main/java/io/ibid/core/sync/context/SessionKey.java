@@ -1,6 +1,5 @@
 package io.ibid.core.sync.context;
 
-import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.subscription.Selection;
@@ -35,11 +34,11 @@ public final class SessionKey {
     }
 
     /**
-     * Like {@link #hash}, for HELD. Its key is the same in every session if the remote peer resumes transfers, so that
+     * Like {@link #hash}, for HELD. Its key is the same in every session, so that
      * the sender picks the same false positives again. A prepared collision only adds one of those.
      */
-    public ItemHash heldHash(RemotePeer remote) {
-        return remote.resumesTransfers() ? new ItemHash(new byte[0], new byte[0]) : hash();
+    public static ItemHash heldHash() {
+        return new ItemHash(new byte[0], new byte[0]);
     }
 
     /** Called when a scan of the whole selection starts. The caller must report its end, even after a failure. */

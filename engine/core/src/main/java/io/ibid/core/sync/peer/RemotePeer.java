@@ -99,69 +99,9 @@ public record RemotePeer(
                 .or(new LateEpochActors(peerKey, storeId, EPOCHS));
     }
 
-    /** Returns whether each opening of its store writes under actors of its own. */
-    public boolean survivesRollbacks() {
-        return has(Message.Hello.OPENING_ACTORS);
-    }
-
-    /** Returns whether its RESUME names the commit of a token that it has dropped, and whether ours may. */
-    public boolean namesDroppedTokens() {
-        return has(Message.Hello.DROPPED_TOKENS);
-    }
-
-    /** Returns whether its WANT names what a filtered query selects only there. Release 0.1.0 gives up on many. */
-    public boolean namesDepartedDocuments() {
-        return has(Message.Hello.REFUSALS);
-    }
-
-    /** Returns whether it can reconcile any query without the expired tombstones. */
-    public boolean abridgesComparisons() {
-        return has(Message.Hello.ABRIDGED_COMPARISONS);
-    }
-
-    /** Returns whether it reads entries that name only their differences from earlier ones. */
-    public boolean readsDifferences() {
-        return has(Message.Hello.DIFFERENCES);
-    }
-
-    /** Returns whether it accepts a new credential within a session. */
-    public boolean supportsRenewal() {
-        return has(Message.Hello.RENEWALS);
-    }
-
     /** Returns whether it reads compressed frames. */
     public boolean supportsLz4() {
         return has(Message.Hello.LZ4);
-    }
-
-    /** Returns whether it resumes every transfer, and not only backfills. */
-    public boolean resumesTransfers() {
-        return has(Message.Hello.RESUMES);
-    }
-
-    /** Returns whether it understands the checkpoints of a backfill in id order. */
-    public boolean supportsBaselines() {
-        return has(Message.Hello.BASELINES);
-    }
-
-    /** Returns whether it lets the unchanged collections continue from its token after a change of rights. */
-    public boolean supportsPartialResets() {
-        return has(Message.Hello.PARTIAL_RESETS);
-    }
-
-    /** Returns whether it can be asked to send digests instead of changes. */
-    public boolean supportsLazyPush() {
-        return has(Message.Hello.LAZY);
-    }
-
-    /** Returns whether it reports the changes that it refuses, and understands such reports. */
-    public boolean reportsRefusals() {
-        return has(Message.Hello.REFUSALS);
-    }
-
-    /** Returns whether it reads entries with any number of actors and dots. */
-    public boolean supportsLargeVectors() {
-        return has(Message.Hello.LARGE_VECTORS);
     }
 
     /** Returns whether its stale copies may bring back documents whose tombstones were purged. */
@@ -172,16 +112,6 @@ public record RemotePeer(
     /** Returns whether it exchanges revocations, and vouches for references to attachments. */
     public boolean usesLogins() {
         return has(Message.Hello.LOGINS);
-    }
-
-    /** Returns whether it relays circuits and, if it is a server, accepts reports of the mesh. */
-    public boolean supportsRouting() {
-        return has(Message.Hello.ROUTING);
-    }
-
-    /** Returns whether it keeps the better of two links, whichever peer dialed them. */
-    public boolean ranksLinks() {
-        return has(Message.Hello.RANKED_LINKS);
     }
 
     /** Returns whether it verifies and passes on the versions that a server has signed. */

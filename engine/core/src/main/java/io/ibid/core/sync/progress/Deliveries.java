@@ -469,7 +469,7 @@ public final class Deliveries implements DeliveryStatus {
 
     private static boolean isTooLarge(Record record) {
         Delta whole = record.document().extract(Known.NOTHING);
-        return EntryBounds.violation(record.key(), whole, record.sizeBytes(), true, 0) != null;
+        return EntryBounds.isTooLarge(record.key(), whole, record.sizeBytes(), 0);
     }
 
     @Override

@@ -252,7 +252,7 @@ public final class PeerProgress {
                 acknowledged = commit;
                 registry.onAcknowledged();
             }
-            if (commit > 0 && remote.namesDroppedTokens()) {
+            if (commit > 0) {
                 hasResumedWithoutToken = false;
             }
             intact = Math.max(intact, commit);
@@ -263,8 +263,7 @@ public final class PeerProgress {
 
     /**
      * Notes the commit of a RESUME, and returns whether it is behind the remote peer's last acknowledgement. If several
-     * RESUMEs in a row name no commit, only the first after an acknowledgement counts. For a release before 0.6.0, only
-     * the very first counts: it hides the tokens that it drops, and would otherwise get the same copies in every session.
+     * RESUMEs in a row name no commit, only the first after an acknowledgement counts.
      */
     public boolean mayHaveRolledBack(long resumedCommit) {
         boolean isRepeated = resumedCommit == 0 && hasResumedWithoutToken;

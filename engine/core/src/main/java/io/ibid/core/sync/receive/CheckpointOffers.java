@@ -1,7 +1,6 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.sync.context.SyncConfig;
-import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.Limits;
@@ -33,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckpointOffers {
     private final SyncConfig config;
-    private final boolean senderSupportsBaselines;
     private final LocalSubscriptions queries;
 
     /** The unanswered offers by their position in RESUME, from 1. */
@@ -45,9 +43,9 @@ final class CheckpointOffers {
      */
     private record Offer(InterruptedLane lane, List<Long> queryIds) {}
 
-    CheckpointOffers(SyncConfig config, RemotePeer sender, LocalSubscriptions queries) {
+    CheckpointOffers(SyncConfig config, LocalSubscriptions queries) {
         this.config = config;
-        this.senderSupportsBaselines = sender.supportsBaselines();
+
         this.queries = queries;
     }
 
@@ -68,10 +66,7 @@ final class CheckpointOffers {
         for (InterruptedLane lane : interrupted) {
             boolean isValid =
                     lane.isLive() ? follows(lane, token) : mayResume.test(lane.queries()) && mayBeNeeded(lane, token);
-            if (isValid
-                    && isUnderstood(lane.checkpoint())
-                    && offers.size() < Limits.LANES - 1
-                    && fitsIntoResume(lane, budget)) {
+            if (isValid && offers.size() < Limits.LANES - 1 && fitsIntoResume(lane, budget)) {
                 offer(lane);
             } else {
                 lane.discard();
@@ -81,18 +76,12 @@ final class CheckpointOffers {
         Message.Checkpoint checkpoint = partial == null ? null : partial.checkpoint();
         if (partial != null
                 && checkpoint != null
-                && isUnderstood(checkpoint)
                 && mayResume.test(partial.queries())
                 && isUnfinished(partial.queries(), token)
                 && !hasBackfill()) {
             offer(new InterruptedLane(
                     partial.queries(), List.of(), checkpoint, partial.tags(), List.of(), 0, /* isRewound= */ false));
         }
-    }
-
-    /** The sender's store may now run on an earlier release, for example after a failover during an upgrade. */
-    private boolean isUnderstood(Message.Checkpoint checkpoint) {
-        return checkpoint.baseline() == 0 || senderSupportsBaselines;
     }
 
     /** Returns whether the token is still the one after which the live lane was staged. */

@@ -139,8 +139,7 @@ final class EvictionReporter {
 
     private List<EvictionPosition> takePage() {
         int listBytes = context.config().listBytesMax();
-        ListBudget budget = new ListBudget(
-                isPaged() ? Math.min(listBytes, SyncThreshold.EVICTION_PAGE_BYTES.intValue()) : listBytes);
+        ListBudget budget = new ListBudget(Math.min(listBytes, SyncThreshold.EVICTION_PAGE_BYTES.intValue()));
         List<EvictionPosition> page = new ArrayList<>();
         while (!backlog.isEmpty() && budget.tryAdd(documentOf(backlog.element()), 0)) {
             page.add(backlog.remove());
@@ -151,17 +150,9 @@ final class EvictionReporter {
         return page;
     }
 
-    /**
-     * Returns whether the backlog is sent in pages. A sender of an earlier release sends no CUT merely to confirm
-     * evictions, so it gets all at once.
-     */
-    private boolean isPaged() {
-        return context.remote().resumesTransfers();
-    }
-
     /** Sends the queued documents, and the first page of the backlog unless RESUME has carried it. */
     void startReport() {
-        if (!backlog.isEmpty() && (pageForget == NO_PAGE || !isPaged())) {
+        if (!backlog.isEmpty() && pageForget == NO_PAGE) {
             sendPage();
         } else {
             flush();
@@ -181,9 +172,7 @@ final class EvictionReporter {
     }
 
     private void sendPage() {
-        do {
-            takePage().forEach(eviction -> add(List.of(documentOf(eviction)), eviction.commit()));
-        } while (!isPaged() && !backlog.isEmpty());
+        takePage().forEach(eviction -> add(List.of(documentOf(eviction)), eviction.commit()));
         flush();
         pageForget = lastForget;
     }

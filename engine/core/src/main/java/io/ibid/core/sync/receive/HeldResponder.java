@@ -66,21 +66,14 @@ final class HeldResponder {
     private final ReceiveLanes lanes;
     private final LocalSubscriptions queries;
     private final ReusableSegments reusable;
-    private final SessionKey key;
 
     private Phase phase = new Phase.Idle();
 
-    HeldResponder(
-            ReceiveContext context,
-            ReceiveLanes lanes,
-            LocalSubscriptions queries,
-            ReusableSegments reusable,
-            SessionKey key) {
+    HeldResponder(ReceiveContext context, ReceiveLanes lanes, LocalSubscriptions queries, ReusableSegments reusable) {
         this.context = context;
         this.lanes = lanes;
         this.queries = queries;
         this.reusable = reusable;
-        this.key = key;
     }
 
     /** Returns whether a request is open. No CUT is legal meanwhile. */
@@ -128,7 +121,7 @@ final class HeldResponder {
                 context::mayCompare,
                 snapshot,
                 staged,
-                key.heldHash(context.remote()),
+                SessionKey.heldHash(),
                 reusable.isOffered());
         context.scan(snapshot, () -> held.respondTo(open.step()), response -> {
             boolean needsList = response instanceof HeldStep.ListRequest;

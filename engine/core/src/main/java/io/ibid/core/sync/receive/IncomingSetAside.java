@@ -49,38 +49,32 @@ final class IncomingSetAside {
         progress.setSetAside(progress.setAside().withIncoming(list));
     }
 
-    private boolean remoteReports() {
-        return context.remote().reportsRefusals();
-    }
-
     /**
-     * Called before RESUME. A sender that understands reports names all that it has set aside, so our list starts
+     * Called before RESUME. The sender names all that it has set aside, so our list starts
      * empty.
      */
     void start() {
-        if (remoteReports()) {
-            setList(SetAsideList.EMPTY);
-            try (Published now = context.published()) {
-                // A unit whose write was unconfirmed may have been stored after all, and its report was never sent.
-                long stored = Acknowledgement.lastRefusalReport(
-                        now.image(), context.remote().peerKey().bytes());
-                progress.setLastReport(Math.max(progress.lastReport(), stored));
-            }
-            if (progress.lastReport() != 0) {
-                context.session().send(new Message.Refused(progress.lastReport(), false, List.of()));
-            }
+        setList(SetAsideList.EMPTY);
+        try (Published now = context.published()) {
+            // A unit whose write was unconfirmed may have been stored after all, and its report was never sent.
+            long stored = Acknowledgement.lastRefusalReport(
+                    now.image(), context.remote().peerKey().bytes());
+            progress.setLastReport(Math.max(progress.lastReport(), stored));
+        }
+        if (progress.lastReport() != 0) {
+            context.session().send(new Message.Refused(progress.lastReport(), false, List.of()));
         }
     }
 
     /**
-     * Returns whether this is the first session with reports after sessions without them. The sender counts the changes
+     * Returns whether this is the first session after those of release 0.1.0, which had no reports. The sender counts the changes
      * that we refused in those sessions as delivered, and only a reconciliation brings them again. Called once in a
      * session.
      */
     boolean takeUnreported() {
         boolean wasUnreported = progress.setAside().wasUnreported();
-        progress.setSetAside(progress.setAside().withUnreported(!remoteReports()));
-        return wasUnreported && remoteReports();
+        progress.setSetAside(progress.setAside().withReports());
+        return wasUnreported;
     }
 
     /** Returns the number of the next report, for a unit that is about to be decided. */
@@ -123,10 +117,8 @@ final class IncomingSetAside {
         });
         SetAsideList list = list().without(entries.keySet()).with(entries);
         setList(refusals.isTruncated() ? list.withUnlisted(SetAsideList.NO_MARK - 1) : list);
-        if (remoteReports()) {
-            SessionContext session = context.session();
-            session.event(() -> session.send(new Message.Refused(report, refusals.isTruncated(), reported)));
-        }
+        SessionContext session = context.session();
+        session.event(() -> session.send(new Message.Refused(report, refusals.isTruncated(), reported)));
     }
 
     /** Adds the refusals to those of the session, and logs the first one for each reason. */
@@ -197,16 +189,5 @@ final class IncomingSetAside {
         });
         setList(list().without(due));
         return due;
-    }
-
-    /**
-     * Returns, once, whether documents were refused that neither side has listed. Only a reconciliation finds those.
-     */
-    boolean takeUnlisted() {
-        boolean hadUnlisted = list().hasUnlisted() && !remoteReports();
-        if (hadUnlisted) {
-            setList(list().withoutUnlisted());
-        }
-        return hadUnlisted;
     }
 }

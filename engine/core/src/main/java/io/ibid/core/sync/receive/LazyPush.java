@@ -83,7 +83,6 @@ final class LazyPush {
         hasSentNeed = false;
         if (wasRedundant
                 && mode == Mode.EAGER
-                && context.remote().supportsLazyPush()
                 && context.monotonicMs() >= eagerUntilMs
                 && group.eager.stream().anyMatch(other -> other != this)) {
             switchTo(Mode.LAZY);

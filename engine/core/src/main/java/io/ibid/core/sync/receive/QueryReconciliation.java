@@ -113,9 +113,6 @@ final class QueryReconciliation {
     private final ReceiveContext context;
     private final RelayPolicy relay;
 
-    /** The version that WANT names for a copy which lacks its signature. */
-    private final VersionVector unsignedCopy;
-
     private final SessionKey key;
     private final long query;
     private final Selection selection;
@@ -144,7 +141,7 @@ final class QueryReconciliation {
         this.slice = slice;
         this.context = context;
         this.relay = context.access().relayPolicy(context.remote());
-        this.unsignedCopy = context.remote().abridgesComparisons() ? RelayPolicy.UNSIGNED_COPY : VersionVector.EMPTY;
+
         this.key = key;
         this.query = query;
         this.selection = selection;
@@ -314,8 +311,8 @@ final class QueryReconciliation {
                 key.hash(),
                 context.comparable(),
                 wanted.keySet(),
-                (record, hash) ->
-                        wanted.put(hash, relay.lacksSignature(snapshot, record) ? unsignedCopy : record.vv()));
+                (record, hash) -> wanted.put(
+                        hash, relay.lacksSignature(snapshot, record) ? RelayPolicy.UNSIGNED_COPY : record.vv()));
         return wanted;
     }
 

@@ -1,12 +1,10 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.env.Env;
-import io.ibid.core.env.Logs;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Decision;
-import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
@@ -26,7 +24,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * The objects that every part of one {@link Receiver} works with: the database, the session and the remote peer. Loop
@@ -34,7 +31,6 @@ import org.slf4j.Logger;
  */
 record ReceiveContext(
         SyncHost host, ReceiverRegistry registry, SessionContext session, RemotePeer remote, PeerProgress progress) {
-    private static final Logger log = Logs.of(ReceiveContext.class);
 
     SyncConfig config() {
         return host.config();
@@ -60,22 +56,6 @@ record ReceiveContext(
     /** Shows the error as the remote peer's {@code last_error}. */
     void reportError(String error) {
         host.reportError(remote, error);
-    }
-
-    /**
-     * Warns that the remote peer was rolled back, and has since written under the actor of the history that it has
-     * lost.
-     */
-    void reportUnrepairedRollback() {
-        String detail = "Remote peer " + remote.peerKey()
-                + " was rolled back or copied, and runs a release before 0.4.0. Documents that it"
-                + " has written since may lack changes from before the rollback, or differ between peers. Check them, and upgrade that peer.";
-        log.warn("{}", detail);
-        host.writer().submit(head -> head.addLosses(List.of(new Loss(Loss.ROLLBACK, detail))), decided -> {
-            if (decided instanceof Decided.Failed(Throwable cause)) {
-                log.warn("Cannot list the rollback in system:losses: {}", cause.getMessage());
-            }
-        });
     }
 
     /** Returns the sender's store, under which resume tokens and interrupted backfills are kept. */

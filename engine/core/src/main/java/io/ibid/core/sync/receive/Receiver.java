@@ -133,13 +133,13 @@ public final class Receiver {
         setAside = new IncomingSetAside(context);
         memory = registry.staging().newAllowance();
         lanes = new ReceiveLanes(queries, session.creditBytes(host.config()), this::newStaging);
-        offers = new CheckpointOffers(host.config(), context.remote(), queries);
+        offers = new CheckpointOffers(host.config(), queries);
         reusable = new ReusableSegments(context);
         writer = new UnitWriter(context, evictions, setAside, new EvictedCopyFilter(context, evictions, tokens));
         prebuilder = new Prebuilder(context, lanes, this::applyStaged);
         unit = new UnitApplier(context, lanes, queries, evictions, tokens, writer, prebuilder);
         saver = new StagingSaver(context, unit, this::shareStaged);
-        held = new HeldResponder(context, lanes, queries, reusable, key);
+        held = new HeldResponder(context, lanes, queries, reusable);
         progressive = new ProgressiveApplier(context, lanes, queries, tokens, writer, unit, held, prebuilder);
         flowControl = new FlowControl(context, lanes, unit, reusable);
         precedence = new BackfillPrecedence(context, queries, lanes::backfillQueries);
@@ -328,7 +328,7 @@ public final class Receiver {
         }
         transfer.reusable().forEach(Segment::discard); // of an older session that has ended just now
         return transfer.withoutLanes(lane -> !Segment.areFlushed(lane.segments())).lanes().stream()
-                .map(lane -> context.remote().resumesTransfers() ? lane.withShortList() : lane)
+                .map(InterruptedLane::withShortList)
                 .toList();
     }
 
@@ -336,7 +336,7 @@ public final class Receiver {
             @Nullable ResumeToken token, @Nullable ResumeToken dropped, List<EvictionPosition> evicted) {
         SessionContext session = context.session();
         if (token == null || token.commit() == 0) {
-            long droppedCommit = dropped != null && context.remote().namesDroppedTokens() ? dropped.commit() : 0;
+            long droppedCommit = dropped != null ? dropped.commit() : 0;
             session.send(new Message.Resume(
                     context.sender(), 0, 0, List.of(), Message.NO_TAGS, List.of(), offers.forResume(), droppedCommit));
         } else {
@@ -385,9 +385,7 @@ public final class Receiver {
         if (!(phase instanceof Phase.AwaitingResumeOk)) {
             throw new ProtocolException("RESET is only legal between RESUME and RESUME_OK");
         }
-        if (reset.reason().provesRestore() && !context.remote().survivesRollbacks()) {
-            context.reportUnrepairedRollback();
-        }
+
         switch (reset.reason()) {
             case RIGHTS -> {
                 tokens.invalidateKeepingAntiEntropy();
@@ -589,14 +587,11 @@ public final class Receiver {
         }
     }
 
-    /** Requests refused documents that may be acceptable now. FORGET makes a sender of any version send them whole. */
+    /** Requests refused documents that may be acceptable now. FORGET makes the sender send them whole. */
     private void retryRefused() {
         List<DocumentKey> due = setAside.takeDue();
         if (!due.isEmpty()) {
             sendForget(due, context.head() + 1);
-            if (setAside.takeUnlisted()) {
-                antiEntropy.scheduleNow();
-            }
         }
     }
 
@@ -759,16 +754,13 @@ public final class Receiver {
     }
 
     private InterruptedTransfer interrupt() {
-        List<Segment> staged = List.of();
         List<InterruptedLane> interrupted = new ArrayList<>(offers.unanswered());
-        if (context.remote().resumesTransfers()) {
-            staged = shareStaged();
-            ResumeToken token = tokens.current();
-            // The outcome of a unit that the writer has is unknown, and so is the token.
-            InterruptedLane live = token == null || writer.isBusy() ? null : lanes.interruptLive(token);
-            if (live != null) {
-                interrupted.add(live);
-            }
+        List<Segment> staged = shareStaged();
+        ResumeToken token = tokens.current();
+        // The outcome of a unit that the writer has is unknown, and so is the token.
+        InterruptedLane live = token == null || writer.isBusy() ? null : lanes.interruptLive(token);
+        if (live != null) {
+            interrupted.add(live);
         }
         interrupted.addAll(lanes.interruptBackfills(writer.isBusy()));
         return new InterruptedTransfer(

@@ -122,10 +122,8 @@ final class ReusableSegments {
     }
 
     /** Returns the baseline with which the sender can repeat the order of these segments. */
-    private long baselineOf(List<Segment> segments) {
-        return context.remote().supportsBaselines()
-                ? segments.stream().mapToLong(Segment::baseline).max().orElse(0)
-                : 0;
+    private static long baselineOf(List<Segment> segments) {
+        return segments.stream().mapToLong(Segment::baseline).max().orElse(0);
     }
 
     private void add(Segment segment) {

@@ -49,7 +49,7 @@ final class StagingSaver {
     }
 
     boolean isEnabled() {
-        return !context.config().isServer() && context.remote().resumesTransfers();
+        return !context.config().isServer();
     }
 
     /** Called when the session continues a transfer of these segments. */

@@ -36,7 +36,7 @@ final class BackfillOrder {
 
     /** Returns the baseline for a lane of these subscriptions; 0 if it scans only the change index. */
     long choose(LaneSubscriptions subscriptions) {
-        if (!context.remote().supportsBaselines() || subscriptions.isReconciling()) {
+        if (subscriptions.isReconciling()) {
             return 0;
         }
         try (Published snapshot = context.published()) {

@@ -1,7 +1,6 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.store.record.Record;
-import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.reconcile.ItemSet;
 import java.util.TreeMap;
 
@@ -28,20 +27,8 @@ final class ComparedItems {
                 : compared;
     }
 
-    /**
-     * Chooses the expired hours that are compared, once all items are added.
-     *
-     * @param namesSurplus whether the receiver will name the documents that only it has. Otherwise it learns of a missed
-     *     deletion only from the tombstone's item, so all are compared unless the two sets are equal
-     */
-    void fitTo(Fingerprint theirs, boolean namesSurplus) {
-        growTowards(theirs.count());
-        if (!namesSurplus && !compared.fingerprint().equals(theirs)) {
-            growTowards(Long.MAX_VALUE);
-        }
-    }
-
-    private void growTowards(long count) {
+    /** Chooses the expired hours that are compared, by the receiver's count of items, once all items are added. */
+    void fitTo(long count) {
         while (!omitted.isEmpty()
                 && compared.size() + omitted.lastEntry().getValue().size() / 2 < count) {
             compared.addAll(omitted.pollLastEntry().getValue());

@@ -1,6 +1,7 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.context.SessionKey;
 import io.ibid.core.sync.reconcile.HashFilter;
 import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.wire.HeldStep;
@@ -282,7 +283,7 @@ final class HeldInquiry {
 
         private long hash(DocumentKey key) {
             if (hasher == null) {
-                hasher = context.key().heldHash(context.remote());
+                hasher = SessionKey.heldHash();
             }
             return hasher.hash(key);
         }

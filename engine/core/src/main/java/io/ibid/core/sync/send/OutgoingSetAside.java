@@ -358,11 +358,9 @@ final class OutgoingSetAside {
         List<DocumentKey> cleared = before.documents().keySet().stream()
                 .filter(key -> !now.contains(key))
                 .toList();
-        if (remote.reportsRefusals()) {
-            send(new Message.SetAside(null, cleared));
-            for (SetAsideReason reason : SetAsideReason.values()) {
-                send(new Message.SetAside(reason, addedFor(reason, before, now)));
-            }
+        send(new Message.SetAside(null, cleared));
+        for (SetAsideReason reason : SetAsideReason.values()) {
+            send(new Message.SetAside(reason, addedFor(reason, before, now)));
         }
         if (!cleared.isEmpty() && now.hasUnlisted() && !isFindingUnlisted && now.isHalfEmpty()) {
             // The session fails from a timer, since it must outlive the message that it is handling.

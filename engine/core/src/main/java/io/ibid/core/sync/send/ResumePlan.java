@@ -14,7 +14,6 @@ import java.util.function.BiPredicate;
  * @param waiting the subscriptions that have no lane
  * @param wasReset whether RESET has rejected the token, wholly or in part
  * @param hasReopened whether live subscriptions have moved to a backfill lane, because a sync scope has opened
- * @param resumesTransfers whether the remote peer has that capability
  * @param isFindingUnlisted whether this session must reconcile, to find documents that were set aside
  * @param isValid tests whether a lane of these subscriptions may continue from an offered checkpoint
  */
@@ -24,7 +23,7 @@ record ResumePlan(
         List<RemoteSubscription> waiting,
         boolean wasReset,
         boolean hasReopened,
-        boolean resumesTransfers,
+
         boolean isFindingUnlisted,
         BiPredicate<Message.BackfillOffer, List<RemoteSubscription>> isValid) {
 
@@ -43,8 +42,7 @@ record ResumePlan(
         NO_VALID_CHECKPOINT,
         TOKEN_RESET,
         SCOPE_OPENED,
-        /** The remote peer's release cannot continue this kind of lane. */
-        OLD_RELEASE,
+
         /** A lane that resumes is not reconciled. */
         MUST_RECONCILE
     }
@@ -85,9 +83,7 @@ record ResumePlan(
         if (hasReopened) {
             return new Start(Lane.LIVE, List.of(), Reason.SCOPE_OPENED);
         }
-        if (!resumesTransfers) {
-            return new Start(Lane.LIVE, List.of(), Reason.OLD_RELEASE);
-        }
+
         for (int i = 0; i < resume.backfills().size(); i++) {
             Message.BackfillOffer offer = resume.backfills().get(i);
             if (offer.queries().isEmpty()
@@ -109,9 +105,7 @@ record ResumePlan(
             return fromCheckpoints(1);
         }
         // RESET has hit a complete subscription. All backfills share one lane, so that none finishes before it.
-        if (!resumesTransfers) {
-            return List.of(new Start(Lane.BACKFILL, waiting, Reason.OLD_RELEASE));
-        }
+
         if (isFindingUnlisted) {
             return List.of(new Start(Lane.BACKFILL, waiting, Reason.MUST_RECONCILE));
         }

@@ -50,7 +50,7 @@ final class Resumption {
         boolean sparesToken = collections != null && covered != null && Collections.disjoint(covered, rejected);
         // After RESET(rights), a server reconciles only the named collections, so the token must cover the others.
         boolean hasNewWildcard = collections == null && covered != null;
-        if (!sparesToken && purged.isEmpty() && !hasNewWildcard && remote.supportsPartialResets()) {
+        if (!sparesToken && purged.isEmpty() && !hasNewWildcard) {
             return new Message.Reset(Message.Reset.Reason.RIGHTS, List.copyOf(tags.changedSince(resume.tags())));
         }
         return new Message.Reset(

@@ -224,7 +224,7 @@ final class RetainedOffers {
                 send(key, wanted, permitted);
             } else if (mayWrite && !permitted.isEmpty()) {
                 send(key, remote.isServer() ? Step.COPY_IF_SELECTED : Step.FIRST_DIGEST, permitted);
-            } else if (!all.isEmpty() && remote.isServer() && remote.reportsRefusals()) {
+            } else if (!all.isEmpty() && remote.isServer()) {
                 ask(key, all);
             }
         }

@@ -182,7 +182,7 @@ final class SendLane {
         Message.Checkpoint checkpoint = offer.checkpoint();
         endRescan(); // if RESUME has more offers than there are lanes, the last lane resumes twice
         stream.restartScan(Ablation.NOBASELINE.isOn() ? 0 : checkpoint.baseline());
-        boolean isOfCut = checkpoint.document() == null && context.remote().resumesTransfers();
+        boolean isOfCut = checkpoint.document() == null;
         if (subscriptions.areUnfiltered() || isOfCut) {
             seek(checkpoint.commit(), checkpoint.document());
         } else {
@@ -469,7 +469,7 @@ final class SendLane {
             return true;
         }
         DocumentKey reached = document;
-        if (reached != null && context.mayRead(reached) && context.remote().resumesTransfers()) {
+        if (reached != null && context.mayRead(reached)) {
             checked = new Message.ScanPosition(commit, reached);
             if (stagedUpTo != null && isStaged(commit, reached)) {
                 stream.checkpoint(stagedUpTo.commit(), Objects.requireNonNull(stagedUpTo.document()), checked);

@@ -440,7 +440,7 @@ final class SendPump {
                 || (widening != null && widening.awaitsCut())
                 || context.repairs().isWaitingForAck()
                 || context.setAside().awaitsCut()
-                || (context.evictions().awaitsCut() && context.remote().resumesTransfers())
+                || context.evictions().awaitsCut()
                 || (context.staging().awaitsCut() && !lanes.hasBackfill());
     }
 

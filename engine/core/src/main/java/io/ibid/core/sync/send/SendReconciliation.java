@@ -4,7 +4,6 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.store.read.Published;
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.TombstoneTtl;
@@ -250,9 +249,7 @@ final class SendReconciliation {
         if (!run.selection.addItems(snapshot, context.key().hash(), context.readable(), relay, items::setOf)) {
             return Optional.empty();
         }
-        RemotePeer remote = context.remote();
-        items.fitTo(
-                theirs, run.selection.isFiltered() ? remote.namesDepartedDocuments() : remote.abridgesComparisons());
+        items.fitTo(theirs.count());
         return Optional.of(items);
     }
 
@@ -349,7 +346,7 @@ final class SendReconciliation {
         List<Message.NeededDocument> missing = new ArrayList<>();
         run.selection.find(snapshot, context.key().hash(), context.readable(), wanted.keySet(), (record, hash) -> {
             VersionVector named = Objects.requireNonNull(wanted.get(hash));
-            if (run.horizon.hasExpired(record) && holdsNoCopy(record.key(), named)) {
+            if (run.horizon.hasExpired(record) && named.size() == 0) {
                 return;
             }
             VersionVector theirs = named.equals(RelayPolicy.UNSIGNED_COPY) ? VersionVector.EMPTY : named;
@@ -359,14 +356,6 @@ final class SendReconciliation {
             }
         });
         return missing;
-    }
-
-    /** A peer of an earlier release also names the empty version for a copy that lacks its signature. */
-    private boolean holdsNoCopy(DocumentKey key, VersionVector named) {
-        RemotePeer remote = context.remote();
-        return named.size() == 0
-                && (remote.abridgesComparisons()
-                        || !context.access().relayPolicy(remote).remoteNeedsSignature(key));
     }
 
     // ---- finishing

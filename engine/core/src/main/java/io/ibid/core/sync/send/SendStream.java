@@ -319,11 +319,8 @@ final class SendStream {
     private boolean writeDelta(Record record, Delta delta, boolean isDigest, byte[] signature) {
         DocumentKey key = record.key();
         int recordBytes = isDigest ? 0 : record.sizeBytes();
-        SetAsideReason violation = EntryBounds.violation(
-                key, delta, recordBytes, context.remote().supportsLargeVectors(), signature.length);
-
-        if (violation != null) {
-            context.setAside().addUnsendable(record, violation);
+        if (EntryBounds.isTooLarge(key, delta, recordBytes, signature.length)) {
+            context.setAside().addUnsendable(record, SetAsideReason.TOO_LARGE);
             return false;
         }
         buffer.append(key, delta, signature);
@@ -357,9 +354,7 @@ final class SendStream {
      * last of those bytes reports the checkpoint, so the remote peer can resume there if the link breaks.
      */
     void checkpoint(long commit, DocumentKey document, Message.@Nullable ScanPosition checked) {
-        if (!isLive() || context.remote().resumesTransfers()) {
-            buffer.checkpoint(new ScanProgress(commit, document, checked));
-        }
+        buffer.checkpoint(new ScanProgress(commit, document, checked));
     }
 
     boolean hasUnreportedCheckpoint() {
@@ -380,9 +375,9 @@ final class SendStream {
         return true;
     }
 
-    /** Returns whether the link may not last, and the remote peer can resume the lane. */
+    /** Returns whether the link may not last as long as the transfer. */
     boolean expectsInterruption() {
-        return isCatchingUp && context.remote().resumesTransfers();
+        return isCatchingUp;
     }
 
     /**

@@ -240,7 +240,6 @@ public final class Sender {
                             subscriptions.withoutLane(),
                             !isTokenIntact,
                             reopened != null,
-                            remote.resumesTransfers(),
                             context.setAside().isFindingUnlisted(),
                             (offer, members) -> mayResume(offer, members, snapshot))
                     .lanes();
@@ -675,7 +674,7 @@ public final class Sender {
      * NEED.
      */
     public void sendNextUnitAsDigests() {
-        if (isStreaming() && remote.supportsLazyPush()) {
+        if (isStreaming()) {
             lanes.live().stream().sendDigestsUntilCut();
         }
     }

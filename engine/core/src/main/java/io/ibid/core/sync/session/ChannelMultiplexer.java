@@ -11,7 +11,6 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.wire.FaultCode;
-import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
@@ -116,21 +115,6 @@ final class ChannelMultiplexer {
         @Override
         public boolean usesLogins() {
             return peer.usesLogins();
-        }
-
-        @Override
-        public boolean supportsRouting() {
-            return peer.supportsRouting();
-        }
-
-        @Override
-        public boolean sendsReceipts() {
-            return (peer.capabilities() & Message.Hello.RECEIPTS) != 0;
-        }
-
-        @Override
-        public boolean reportsLosses() {
-            return (peer.capabilities() & Message.Hello.LOSSES) != 0;
         }
 
         @Override

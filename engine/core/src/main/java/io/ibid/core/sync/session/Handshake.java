@@ -102,22 +102,7 @@ final class Handshake {
     }
 
     private long capabilities() {
-        return Message.Hello.LANES
-                | Message.Hello.LAZY
-                | Message.Hello.REFUSALS
-                | Message.Hello.LARGE_VECTORS
-                | Message.Hello.RANKED_LINKS
-                | Message.Hello.ROUTING
-                | Message.Hello.RECEIPTS
-                | Message.Hello.RESUMES
-                | Message.Hello.BASELINES
-                | Message.Hello.PARTIAL_RESETS
-                | Message.Hello.RENEWALS
-                | Message.Hello.ABRIDGED_COMPARISONS
-                | Message.Hello.LOSSES
-                | Message.Hello.OPENING_ACTORS
-                | Message.Hello.DROPPED_TOKENS
-                | Message.Hello.DIFFERENCES
+        return Message.Hello.MANDATORY
                 | (offersSets ? Message.Hello.FOLLOWS_SETS : 0)
                 | (link.exchangesCredential() ? Message.Hello.EXCHANGES : 0)
                 | (host.access().supportsSignedVersions(leadsUpstream()) ? Message.Hello.SIGNED_VERSIONS : 0)
@@ -199,6 +184,19 @@ final class Handshake {
             throw new ProtocolException(FaultCode.AUTH, rejected.failure());
         } catch (IbidException rejected) {
             throw new ProtocolException(FaultCode.AUTH, String.valueOf(rejected.getMessage()));
+        }
+    }
+
+    /**
+     * Refuses a peer that lacks a mandatory capability. Both peers show the text. Nothing has been acknowledged yet, so the
+     * refused peer keeps its undelivered work.
+     */
+    static void requireSupportedRelease(RemotePeer remote) {
+        if ((remote.capabilities() & Message.Hello.MANDATORY) != Message.Hello.MANDATORY) {
+            throw new ProtocolException(
+                    FaultCode.VERSION,
+                    "The peer " + remote.peerKey()
+                            + " runs a release before 0.6.0. Upgrade it. Its data and unsent changes are kept, and sync afterwards.");
         }
     }
 

@@ -35,7 +35,6 @@ import io.ibid.core.sync.wire.BaseRetention;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.FrameWriter;
-import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.LinkTerms;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -416,6 +415,7 @@ public final class Session implements Link.Handler, SessionContext {
     private void onHello(Message.Hello hello) {
         RemotePeer peer = handshake.validate(hello);
         remote = peer;
+        Handshake.requireSupportedRelease(peer);
         requireUnexpiredGrant();
         Membership membership = membershipOf(peer, hello.credential());
         recordLogin(peer, membership);
@@ -463,9 +463,7 @@ public final class Session implements Link.Handler, SessionContext {
 
     private void open(RemotePeer peer) {
         SessionKey key = handshake.sessionKey();
-        if (peer.readsDifferences()) {
-            bases.enable(nowMs());
-        }
+        bases.enable(nowMs());
         if (peer.publishesSets()) {
             owner.endSetFollowers();
         }
@@ -491,7 +489,7 @@ public final class Session implements Link.Handler, SessionContext {
     @Override
     public void renewed(byte[] credential) {
         event(() -> {
-            if (isOpen() && remote != null && remote.supportsRenewal()) {
+            if (isOpen()) {
                 send(new Message.Renew(credential));
             } else {
                 fail(FaultCode.STOPPING, NEW_LOGIN);
@@ -773,10 +771,7 @@ public final class Session implements Link.Handler, SessionContext {
 
     private void announcePowerProfile() {
         out.addBackground(owner.isInBackground());
-        if (owner.isInBackground()) {
-            // Release 0.2.0 skips the profile but knows the factor, by which it probes a third as often.
-            out.addKeepaliveFactor(Limits.KEEPALIVE_FACTOR);
-        }
+
         noteTraffic(true);
     }
 

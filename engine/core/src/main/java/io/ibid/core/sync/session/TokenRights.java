@@ -72,8 +72,7 @@ final class TokenRights implements SetGate.Policy {
         this.granted = peer.grant().permissions();
         this.rights = new RemoteRights(granted);
         this.remote = peer.with(rights);
-        // A peer that does not understand refusals would take a refused change as delivered.
-        FilledSets outpaced = peer.reportsRefusals() ? membership.outpacedSets(granted) : null;
+        FilledSets outpaced = membership.outpacedSets(granted);
         if (outpaced != null) {
             SetMembers values = outpaced.credentialMembers();
             narrowing = new Narrowing(new Remainder(values), new Remainder(values));

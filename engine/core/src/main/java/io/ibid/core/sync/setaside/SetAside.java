@@ -55,8 +55,8 @@ public record SetAside(
         return new SetAside(outgoing, incoming, report, clockMs, wasUnreported);
     }
 
-    public SetAside withUnreported(boolean isUnreported) {
-        return new SetAside(outgoing, incoming, receivedReport, clockMs, isUnreported);
+    public SetAside withReports() {
+        return new SetAside(outgoing, incoming, receivedReport, clockMs, false);
     }
 
     public SetAside withClock(long shownMs) {

@@ -30,7 +30,7 @@ public final class BaseRetention {
         this.in = in;
     }
 
-    /** Called before the first entry, if the remote peer has announced {@link Message.Hello#DIFFERENCES}. */
+    /** Called before the first entry. */
     public void enable(long nowMs) {
         sent = out.enableDifferences(pool);
         periodStartMs = nowMs;

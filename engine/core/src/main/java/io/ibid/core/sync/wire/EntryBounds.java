@@ -6,7 +6,6 @@ import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Path;
-import org.jspecify.annotations.Nullable;
 
 /** Finds the entries that a reader would reject, before anything of them is written to a lane. Stateless. */
 public final class EntryBounds {
@@ -25,32 +24,14 @@ public final class EntryBounds {
     private EntryBounds() {}
 
     /**
-     * Returns why the delta cannot be sent; null when it can.
-     *
-     * @param recordBytes the size of the stored record that the delta comes from
-     * @param acceptsLargeVectors whether the reader has announced {@link Message.Hello#LARGE_VECTORS}
-     * @param signatureBytes 0 for an entry without a signature
-     */
-    public static @Nullable SetAsideReason violation(
-            DocumentKey key, Delta delta, int recordBytes, boolean acceptsLargeVectors, int signatureBytes) {
-        if (!acceptsLargeVectors && hasLargeVector(delta)) {
-            return SetAsideReason.BOUNDS;
-        }
-        return isTooLarge(key, delta, recordBytes, signatureBytes) ? SetAsideReason.TOO_LARGE : null;
-    }
-
-    /**
-     * Returns whether every reader accepts the document. If that is not certain, the other checks decide on
+     * Returns whether every reader accepts the document. If that is not certain, {@link #isTooLarge} decides on
      * its delta.
      */
     public static boolean surelyFits(DocumentKey key, PlainFields document, int recordBytes, int signatureBytes) {
         Delta rest = document.rest();
         long pathChars = document.leaves().pathChars() + pathChars(rest);
         long items = document.dots().length + items(rest);
-        if (rest.vv().size() > SyncThreshold.SMALL_VECTOR_ACTORS.value()
-                || items > SyncThreshold.SMALL_ENTRY_DOTS.value()) {
-            return false;
-        }
+
         long bytesMax = SyncThreshold.ENTRY_BYTES.value() - signatureBytes;
         if (bytesAtMost(pathChars, items, recordBytes) <= bytesMax) {
             return true;
@@ -64,16 +45,14 @@ public final class EntryBounds {
         return BYTES_PER_CHAR * pathChars + BYTES_PER_CELL * items + (long) VALUE_GROWTH * recordBytes;
     }
 
-    private static boolean hasLargeVector(Delta delta) {
-        return SyncThreshold.SMALL_VECTOR_ACTORS.isExceededBy(delta.vv().size())
-                || SyncThreshold.SMALL_ENTRY_DOTS.isExceededBy(delta.countDots());
-    }
-
     /**
-     * A record stores a key once, but an entry repeats it for each field below it. So the entry can be too large even
-     * to encode.
+     * Returns whether the delta cannot be sent. A record stores a key once, but an entry repeats it for each field below it.
+     * So the entry can be too large even to encode.
+     *
+     * @param recordBytes the size of the stored record that the delta comes from
+     * @param signatureBytes 0 for an entry without a signature
      */
-    private static boolean isTooLarge(DocumentKey key, Delta delta, int recordBytes, int signatureBytes) {
+    public static boolean isTooLarge(DocumentKey key, Delta delta, int recordBytes, int signatureBytes) {
         long pathChars = pathChars(delta);
         long items = items(delta);
         if (!SyncThreshold.ENTRY_BYTES.isExceededBy(bytesAtMost(pathChars, items, recordBytes) + signatureBytes)) {

@@ -7,7 +7,7 @@ import java.util.Locale;
 public enum FaultCode {
     /** The remote peer broke the protocol. */
     PROTOCOL,
-    /** The protocol versions differ. */
+    /** The protocol versions differ, or one peer runs a release that is too old. */
     VERSION,
     /** The database ids differ. */
     DATABASE,
@@ -60,8 +60,8 @@ public enum FaultCode {
     public boolean isShownAsLastError(boolean isFromRemote) {
         return switch (this) {
             case DUPLICATE, STOPPING, RIGHTS -> false;
-            case BUSY -> true;
-            case VERSION, DATABASE, SELF, COPY, AUTH, PROTOCOL, DENIED, CAPACITY, LIMIT, CREDIT, NEED -> isFromRemote;
+            case BUSY, VERSION -> true;
+            case DATABASE, SELF, COPY, AUTH, PROTOCOL, DENIED, CAPACITY, LIMIT, CREDIT, NEED -> isFromRemote;
         };
     }
 

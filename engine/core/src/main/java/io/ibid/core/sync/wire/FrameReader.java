@@ -154,7 +154,7 @@ public final class FrameReader {
             int length = in.count(1);
             if (number == MessageType.KEEPALIVE_FACTOR && length == 1) {
                 int factor = Math.min(in.u8(), Limits.KEEPALIVE_FACTOR);
-                // From a peer in the background, the factor is meant for releases that do not know that profile.
+                // A peer of 0.6.0 also sends the factor with the background profile, which overrides it.
                 keepaliveFactor = isInBackground ? keepaliveFactor : Math.max(keepaliveFactor, factor);
             } else if (number == MessageType.BACKGROUND && length == 1) {
                 isInBackground = in.u8() != 0;

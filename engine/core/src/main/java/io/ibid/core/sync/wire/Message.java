@@ -36,8 +36,7 @@ public sealed interface Message {
      * @param head the peer's newest durable commit
      * @param hlc the peer's hybrid clock
      * @param nonce 16 random bytes that identify this link
-     * @param capabilities the bits {@link #LZ4}, {@link #LANES}, {@link #LAZY}, {@link #REFUSALS},
-     *     {@link #LARGE_VECTORS} and {@link #RESURRECTS}
+     * @param capabilities {@link #MANDATORY}, and the optional bits
      * @param frameBytesMax the largest frame that the peer accepts
      * @param tombstoneTtlHours 0 means for ever
      * @param credential empty if none is needed
@@ -59,56 +58,25 @@ public sealed interface Message {
             implements Message {
 
         public static final long PROTOCOL = 1;
-        public static final long LZ4 = 1;
-        /** Backfills use lanes of their own. Every release announces this, so senders take it for granted. */
-        public static final long LANES = 2;
-        /** The peer obeys {@link Mode}. */
-        public static final long LAZY = 4;
 
-        /** {@link Refused} and {@link SetAside} are sent and understood. */
-        public static final long REFUSALS = 8;
-        /** Entries may have any number of actors and dots. */
-        public static final long LARGE_VECTORS = 64;
+        /**
+         * The sixteen capability bits that every peer since release 0.6.0 sets. A HELLO without one of them is refused.
+         * The other bits describe a peer's configuration.
+         */
+        public static final long MANDATORY = 94_296_654;
+
+        /** The peer reads compressed frames. */
+        public static final long LZ4 = 1;
         /** The peer's {@code stale_peer_policy} is RESURRECT. */
         public static final long RESURRECTS = 128;
         /** The peer has a login or issues them. It exchanges revocations, and vouches for references to attachments. */
         public static final long LOGINS = 256;
-        /**
-         * Of two links to one remote peer, the peer keeps the one with the better profile, whichever peer dialed it.
-         */
-        public static final long RANKED_LINKS = 2048;
-        /** The peer relays circuits. A server accepts the presence records of its devices. */
-        public static final long ROUTING = 512;
-        /** The peer confirms offered attachments with receipts, and sends the rest of a chunk. */
-        public static final long RECEIPTS = 32768;
-        /** Every transfer resumes: lane 0 has checkpoints, and {@link Staged} and {@link Reuse} are understood. */
-        public static final long RESUMES = 4096;
         /** Entries may carry a server's signature, which the peer verifies and passes on. A server signs. */
         public static final long SIGNED_VERSIONS = 65_536;
-        /** {@link Renew} is understood. */
-        public static final long RENEWALS = 262_144;
-        /** The peer has the loss channel. */
-        public static final long LOSSES = 1_048_576;
-        /** The peer understands {@link FaultCode#RIGHTS}, and then exchanges its token. */
+        /** The link carries a token, which the peer exchanges after {@link FaultCode#RIGHTS}. */
         public static final long EXCHANGES = 2_097_152;
-        /**
-         * Each opening of the peer's store writes under actors of its own, so both histories survive if it is rolled
-         * back.
-         */
-        public static final long OPENING_ACTORS = 524_288;
-        /** A {@link Checkpoint} and {@link Staged} may have a baseline, so a backfill may run in id order. */
-        public static final long BASELINES = 16_384;
-        /** {@link Reset.Reason#RIGHTS} is understood. */
-        public static final long PARTIAL_RESETS = 131_072;
-
         /** A device follows the sets of its login by {@link Sets}, and a server lets it. */
         public static final long FOLLOWS_SETS = 4_194_304;
-        /** {@link Resume#droppedCommit} is sent and understood. */
-        public static final long DROPPED_TOKENS = 8_388_608;
-        /** An entry may name only its differences from what the lane has carried of its document. */
-        public static final long DIFFERENCES = 16_777_216;
-        /** {@link ReconStep.Abridged} is understood, and WANT marks the copies that lack a signature. */
-        public static final long ABRIDGED_COMPARISONS = 67_108_864;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;

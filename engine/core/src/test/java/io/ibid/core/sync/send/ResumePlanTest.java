@@ -20,7 +20,7 @@ class ResumePlanTest {
     private List<Long> completeInToken = List.of();
     private boolean wasReset;
     private boolean hasReopened;
-    private boolean resumesTransfers = true;
+
     private boolean isFindingUnlisted;
 
     private static Message.BackfillOffer offer(long commit, Long... queries) {
@@ -40,7 +40,6 @@ class ResumePlanTest {
                         waiting,
                         wasReset,
                         hasReopened,
-                        resumesTransfers,
                         isFindingUnlisted,
                         (offer, members) -> offer.checkpoint().commit() != INVALID)
                 .lanes().stream()
@@ -55,8 +54,6 @@ class ResumePlanTest {
     void the_live_lane_continues_only_from_a_valid_checkpoint_after_the_token() {
         assertThat(plan(offer(5, 1L), offer(11))).startsWith("LIVE [] CHECKPOINT 2");
         assertThat(plan(offer(10), offer(INVALID))).startsWith("LIVE [] NO_VALID_CHECKPOINT 0");
-        resumesTransfers = false;
-        assertThat(plan(offer(11))).startsWith("LIVE [] OLD_RELEASE 0");
     }
 
     @Test
@@ -101,7 +98,5 @@ class ResumePlanTest {
         assertThat(plan(ofAll)).containsExactly("LIVE [] TOKEN_RESET 0", "BACKFILL [1, 2, 3] CHECKPOINT 1");
         isFindingUnlisted = true;
         assertThat(plan(ofAll)).endsWith("BACKFILL [1, 2, 3] MUST_RECONCILE 0");
-        resumesTransfers = false;
-        assertThat(plan(ofAll)).endsWith("BACKFILL [1, 2, 3] OLD_RELEASE 0");
     }
 }
