@@ -22,7 +22,7 @@ public enum ThresholdGroup {
     CHANNEL(ChannelThreshold.values()[0]),
     ROUTE(ChannelThreshold.ROUTE_HOPS),
     TRANSPORT(TransportThreshold.values()[0]),
-    PRIVACY(TransportThreshold.EXPECTED_DIALLERS),
+    PRIVACY(TransportThreshold.RESUMABLE_SESSIONS),
     LOGIN(TransportThreshold.PERMISSIONS_BYTES),
     CHOOSER(TransportThreshold.SUMMARY_TOPICS),
     SCAN(TransportThreshold.HEARD_DEVICES),

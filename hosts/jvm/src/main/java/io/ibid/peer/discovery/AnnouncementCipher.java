@@ -42,8 +42,7 @@ final class AnnouncementCipher {
     /** The result of decrypting a service. */
     sealed interface Reading {}
 
-    /** @param legacySecret the public key of a CA, if the neighbour can read announcements under no other secret */
-    record Readable(Announcement announcement, @Nullable SecretKey legacySecret) implements Reading {}
+    record Readable(Announcement announcement) implements Reading {}
 
     enum Unreadable implements Reading {
         OTHER_DATABASE,
@@ -57,19 +56,16 @@ final class AnnouncementCipher {
     AnnouncementCipher(Membership membership) {
         this.databaseId = membership.databaseId();
         this.secrets = membership.secrets();
-        this.recognized = membership.recognizedSecrets();
+        this.recognized = membership.orderedSecrets();
     }
 
-    /** @param legacySecret see {@link Readable}; null unless such a neighbour is present */
-    Discovery.Service seal(Announcement announcement, @Nullable SecretKey legacySecret) {
+    Discovery.Service seal(Announcement announcement) {
         byte[] random = new byte[NAME_BYTES];
         RANDOM.nextBytes(random);
         String name = Hex.format(random);
         Map<String, String> attributes = new TreeMap<>();
         secrets.forEach((attribute, secret) -> attributes.put(attribute, seal(secret, name, announcement.encode())));
-        if (legacySecret != null) {
-            attributes.put(Membership.LEGACY_LOGIN, seal(legacySecret, name, announcement.encode()));
-        }
+
         return new Discovery.Service(name, announcement.port(), attributes);
     }
 
@@ -108,10 +104,8 @@ final class AnnouncementCipher {
             try {
                 byte[] ciphertext = verified(secret, name, attribute);
                 if (ciphertext != null) {
-                    return new Readable(
-                            Announcement.decode(
-                                    cipher(Cipher.DECRYPT_MODE, secret, name).doFinal(ciphertext)),
-                            secrets.containsValue(secret) ? null : secret);
+                    return new Readable(Announcement.decode(
+                            cipher(Cipher.DECRYPT_MODE, secret, name).doFinal(ciphertext)));
                 }
             } catch (AEADBadTagException | IOException notForThisDatabase) {
                 reading = Unreadable.OTHER_DATABASE;

@@ -18,14 +18,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import javax.crypto.SecretKey;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates this peer's announcements, and classifies those of others as neighbours or foreigners. Each class has its own
@@ -34,10 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class NeighbourTable implements Discovery.Client {
     private record Key(String network, String name) {}
 
-    private record Sighting(
-            String network,
-            Announcement announcement,
-            @Nullable SecretKey legacySecret) {}
+    private record Sighting(String network, Announcement announcement) {}
 
     private final Membership membership;
     private final int port;
@@ -49,9 +42,6 @@ public final class NeighbourTable implements Discovery.Client {
     private final ExpiringMap<String, Sighting> otherSyncGroups = new ExpiringMap<>(FOREIGN_ANNOUNCEMENTS);
     private final ExpiringMap<String, Unreadable> otherDatabases = new ExpiringMap<>(FOREIGN_ANNOUNCEMENTS);
     private final ExpiringMap<String, Unreadable> otherCredentials = new ExpiringMap<>(FOREIGN_ANNOUNCEMENTS);
-
-    /** The public key of a CA under which this peer announces itself too; null while no neighbour needs that. */
-    private @Nullable SecretKey announcedLegacySecret;
 
     /** The port is announced in clear only on an interface with one of these addresses. Empty allows all interfaces. */
     private Set<String> portHosts = Set.of();
@@ -76,8 +66,8 @@ public final class NeighbourTable implements Discovery.Client {
     public synchronized Discovery.Service describe(List<InetAddress> addresses) {
         hasNetworkChanged.set(true);
         List<InetAddress> announced = AnnouncedAddresses.choose(addresses);
-        Discovery.Service service = cipher.seal(
-                new Announcement(membership.self(), membership.syncGroup(), port, announced), announcedLegacySecret);
+        Discovery.Service service =
+                cipher.seal(new Announcement(membership.self(), membership.syncGroup(), port, announced));
         Set<String> hosts = addresses.stream()
                 .map(address -> withoutScope(address.getHostAddress()))
                 .collect(Collectors.toSet());
@@ -119,24 +109,6 @@ public final class NeighbourTable implements Discovery.Client {
         return isOutdated;
     }
 
-    /**
-     * Starts or stops announcing under the public key of a CA. Strangers may know that key, so this peer uses it only
-     * while it hears a peer that has no other secret.
-     *
-     * @return whether the announcements must be created again
-     */
-    public synchronized boolean followLegacyNeighbours() {
-        long nowMs = monotonicMs.getAsLong();
-        SecretKey before = announcedLegacySecret;
-        announcedLegacySecret = membership.legacySecrets().stream()
-                .filter(secret -> Stream.concat(
-                                neighbours.values(nowMs).stream(), otherSyncGroups.values(nowMs).stream())
-                        .anyMatch(sighting -> secret.equals(sighting.legacySecret())))
-                .findFirst()
-                .orElse(null);
-        return !Objects.equals(before, announcedLegacySecret);
-    }
-
     /** Returns whether an interface has come up or changed, or the device has woken, since the last call. */
     public boolean takeNetworkChange() {
         return hasNetworkChanged.getAndSet(false);
@@ -171,11 +143,11 @@ public final class NeighbourTable implements Discovery.Client {
             case Unreadable reason ->
                 (reason == Unreadable.OTHER_DATABASE ? otherDatabases : otherCredentials)
                         .update(key.name(), reason, nowMs, ttlMs);
-            case Readable(Announcement announcement, var legacySecret) -> {
+            case Readable(Announcement announcement) -> {
                 if (announcement.peer().equals(membership.self())) {
                     return false;
                 }
-                Sighting sighting = new Sighting(key.network(), announcement, legacySecret);
+                Sighting sighting = new Sighting(key.network(), announcement);
                 if (announcement.syncGroup() == membership.syncGroup()) {
                     return neighbours.update(key, sighting, nowMs, ttlMs);
                 }

@@ -78,7 +78,6 @@ public enum TlsProvider {
 
     private static final String OFFER = "setApplicationProtocols";
     private static final String NEGOTIATED = "getApplicationProtocol";
-    private static final String NEGOTIATING = "getHandshakeApplicationProtocol";
 
     /**
      * Returns the runtime's provider. The property {@code ibid.systemTls=false} selects Conscrypt on any runtime, as on
@@ -87,20 +86,6 @@ public enum TlsProvider {
     static TlsProvider ofRuntime() {
         boolean hasAlpn = OptionalMethod.find(SSLEngine.class.getName(), NEGOTIATED) != null;
         return hasAlpn && !"false".equals(System.getProperty("ibid.systemTls")) ? SYSTEM : CONSCRYPT;
-    }
-
-    /**
-     * Returns the protocol while the handshake is still running. Only a server may call this, since only the JDK
-     * supports it.
-     */
-    public static @Nullable String negotiating(SSLSocket socket) {
-        return (String)
-                OptionalMethod.require(SSLSocket.class.getName(), NEGOTIATING).call(socket);
-    }
-
-    public static @Nullable String negotiating(SSLEngine engine) {
-        return (String)
-                OptionalMethod.require(SSLEngine.class.getName(), NEGOTIATING).call(engine);
     }
 
     public abstract SSLContext newContext() throws NoSuchAlgorithmException;

@@ -37,14 +37,12 @@ final class RadioTokens {
 
     private final SecureRandom random = new SecureRandom();
     private final int ownPrefix;
-    private final List<Keys> advertised;
-    private final List<Keys> recognized;
+    private final List<Keys> keysBySecret;
     private int nextIndex;
 
     RadioTokens(Membership membership) {
         this.ownPrefix = RadioScheduler.prefixOf(membership.self());
-        this.advertised = derive(membership.radioSecrets(), membership);
-        this.recognized = derive(membership.recognizedSecrets(), membership);
+        this.keysBySecret = derive(membership.orderedSecrets(), membership);
     }
 
     private static List<Keys> derive(List<SecretKey> secrets, Membership membership) {
@@ -71,13 +69,13 @@ final class RadioTokens {
 
     /** Whether this peer has several credentials, which alternate in its single advertisement. */
     boolean alternates() {
-        return advertised.size() > 1;
+        return keysBySecret.size() > 1;
     }
 
     /** Returns a token with a new nonce, under the next credential. */
     synchronized byte[] next() {
-        Keys keys = advertised.get(nextIndex);
-        nextIndex = (nextIndex + 1) % advertised.size();
+        Keys keys = keysBySecret.get(nextIndex);
+        nextIndex = (nextIndex + 1) % keysBySecret.size();
         return write(keys, NO_PROBE);
     }
 
@@ -92,12 +90,12 @@ final class RadioTokens {
      * cannot be replayed. Their number is fixed, so it does not tell devices apart.
      */
     synchronized byte[] respondTo(byte[] probeNonce) {
-        if (advertised.size() > RESPONSE_TOKENS) {
-            throw new AssertionError("a response has no room for " + advertised.size() + " credentials");
+        if (keysBySecret.size() > RESPONSE_TOKENS) {
+            throw new AssertionError("a response has no room for " + keysBySecret.size() + " credentials");
         }
         ByteBuffer response = ByteBuffer.allocate(RESPONSE_BYTES);
         for (int i = 0; i < RESPONSE_TOKENS; i++) {
-            response.put(write(advertised.get(i % advertised.size()), probeNonce));
+            response.put(write(keysBySecret.get(i % keysBySecret.size()), probeNonce));
         }
         return response.array();
     }
@@ -126,7 +124,7 @@ final class RadioTokens {
 
     private OptionalInt read(byte[] token, byte[] probeNonce) {
         if (token.length == Radio.ADVERTISEMENT_BYTES) {
-            for (Keys keys : recognized) {
+            for (Keys keys : keysBySecret) {
                 if (field(token, MAC_OFFSET) == macOf(keys, token, probeNonce)) {
                     return OptionalInt.of(field(token, NONCE_BYTES) ^ hash(keys.encryption(), token, NONCE_BYTES));
                 }

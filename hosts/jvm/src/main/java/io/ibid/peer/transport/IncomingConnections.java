@@ -12,7 +12,6 @@ import io.ibid.peer.transport.link.SocketWire;
 import io.ibid.peer.transport.stream.MessagePipe;
 import io.ibid.peer.transport.stream.NetworkErrors;
 import io.ibid.peer.transport.stream.PeerAddress;
-import io.ibid.peer.transport.tls.RedialExpectedException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -122,9 +121,7 @@ final class IncomingConnections {
             SocketWire wire = incoming.handshake().run();
             links.start(wire, false, authenticator.validityOf(wire), incoming.acceptor()::accepted);
             return true;
-        } catch (RedialExpectedException expected) {
-            log.debug("{}: {}: {}", incoming.listener(), incoming.host(), expected.getMessage());
-            return false;
+
         } catch (IOException failed) {
             ConnectionFailure failure = NetworkErrors.classify(failed);
             links.onLoop(() -> rejectionListener.accept(incoming.address(), failure));

@@ -82,6 +82,7 @@ public final class Transport implements Links, AutoCloseable {
     private final KeyPair device;
     private final BlockingLogins logins;
     private final Tls tls;
+    private volatile BooleanSupplier isPrivacyStrict = () -> false;
     private final PeerAuthenticator authenticator;
     private final TunnelTls tunnelTls;
     private final OpenLinks links;
@@ -135,11 +136,11 @@ public final class Transport implements Links, AutoCloseable {
 
     /** Sets the supplier of the setting {@code transports_strict_privacy}, which any thread may call. */
     public void followPrivacySetting(BooleanSupplier isStrict) {
-        tls.followPrivacySetting(isStrict);
+        isPrivacyStrict = isStrict;
     }
 
     public boolean isPrivacyStrict() {
-        return tls.isPrivacyStrict();
+        return isPrivacyStrict.getAsBoolean();
     }
 
     /** Secures tunnels with the credentials that secure this peer's links. */
@@ -439,8 +440,8 @@ public final class Transport implements Links, AutoCloseable {
     }
 
     /**
-     * Falls back to a login, because peers on one machine sync over a WebSocket regardless of their keys, as in release
-     * 0.1.0. This trusts the remote peer no more than {@link #dialUrl} trusts one that offers no TLS.
+     * Falls back to a login, because peers on one machine sync over a WebSocket regardless of their keys.
+     * This trusts the remote peer no more than {@link #dialUrl} trusts one that offers no TLS.
      */
     private void logInInstead(ServerAddress url, Dialler dialler, IOException handshakeFailed) throws IOException {
         try {

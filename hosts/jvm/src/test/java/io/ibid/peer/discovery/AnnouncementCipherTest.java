@@ -25,7 +25,7 @@ class AnnouncementCipherTest {
     private static boolean finds(Authorities listener, Authorities announcer) {
         PeerKey device = announcer.current().publicKey();
         Discovery.Service service = cipher(announcer, device)
-                .seal(new Announcement(device, 0, 4040, List.of(InetAddress.getLoopbackAddress())), null);
+                .seal(new Announcement(device, 0, 4040, List.of(InetAddress.getLoopbackAddress())));
         return cipher(listener, device).open(service.name(), service.attributes())
                 instanceof AnnouncementCipher.Readable;
     }
@@ -59,11 +59,11 @@ class AnnouncementCipherTest {
         PeerCredential login = new PeerCredential(any, Grant.UNRESTRICTED, any, null, secret);
         AnnouncementCipher cipher = new AnnouncementCipher(Membership.of(peer, "shop", 7, null, login));
 
-        Discovery.Service sealed = cipher.seal(announcement, null);
+        Discovery.Service sealed = cipher.seal(announcement);
 
         assertThat(sealed.attributes()).containsOnlyKeys("member");
         assertThat(cipher.open("0123456789abcdef", Map.of("member", member)))
-                .isEqualTo(new AnnouncementCipher.Readable(announcement, null))
+                .isEqualTo(new AnnouncementCipher.Readable(announcement))
                 .isEqualTo(cipher.open(sealed.name(), sealed.attributes()));
     }
 }

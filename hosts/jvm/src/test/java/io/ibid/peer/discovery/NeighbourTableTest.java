@@ -221,29 +221,4 @@ final class NeighbourTableTest {
         assertThat(table.showPortWith(Set.of("10.0.0.1", "10.2.0.1"))).isTrue();
         assertThat(table.describe(elsewhere).port()).isEqualTo(4000);
     }
-
-    @Test
-    void the_key_of_the_ca_is_used_only_while_a_neighbour_has_no_other_secret() throws Exception {
-        SecretKey ca = secret("a CA");
-        NeighbourTable own = new NeighbourTable(
-                new Membership(peer(0), "shop", 0, Map.of("member", secret("real")), List.of(ca)),
-                4000,
-                () -> nowMs,
-                () -> {});
-        List<InetAddress> addresses = List.of(InetAddress.getLoopbackAddress());
-        assertThat(own.describe(addresses).attributes()).containsOnlyKeys("member");
-
-        Discovery.Service old = service(new Membership(peer(1), "shop", 0, Map.of("login", ca)), "10.0.0.1");
-        own.onAnnounced("eth0", old.name(), old.attributes(), TTL_MS);
-        assertThat(own.followLegacyNeighbours()).isTrue();
-        Discovery.Service both = own.describe(addresses);
-        assertThat(both.attributes()).containsOnlyKeys("member", "login");
-
-        nowMs += TTL_MS;
-        Discovery.Service recent =
-                service(new Membership(peer(2), "shop", 0, Map.of("member", secret("real"), "login", ca)), "10.0.0.2");
-        own.onAnnounced("eth0", recent.name(), recent.attributes(), TTL_MS);
-        assertThat(own.followLegacyNeighbours()).isTrue();
-        assertThat(own.describe(addresses).attributes()).containsOnlyKeys("member");
-    }
 }

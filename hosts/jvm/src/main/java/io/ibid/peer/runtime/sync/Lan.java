@@ -214,13 +214,7 @@ final class Lan {
 
     /** Returns the secrets and the sync group that this peer announces itself with, on radios too. Takes no lock. */
     Membership membership() {
-        return Membership.of(
-                setup.self(),
-                setup.databaseId(),
-                syncGroup,
-                setup.sharedKey(),
-                transport.credential(),
-                transport.isPrivacyStrict());
+        return Membership.of(setup.self(), setup.databaseId(), syncGroup, setup.sharedKey(), transport.credential());
     }
 
     private void startReconciler() {
@@ -355,9 +349,7 @@ final class Lan {
             return;
         }
         NeighbourTable table = discovering.table();
-        if (table.followLegacyNeighbours()) {
-            discovering.discovery().restart();
-        }
+
         if (table.takeNetworkChange()) { // the chooser resets the backoff of a candidate that returns
             List.of(HEARD, REMEMBERED).forEach(source -> publish(source, List.of()));
         }

@@ -7,7 +7,6 @@ import io.ibid.peer.transport.stream.MessagePipe;
 import io.ibid.peer.transport.stream.NetworkErrors;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.stream.PipeSocket;
-import io.ibid.peer.transport.stream.StreamLine;
 import io.ibid.peer.transport.tls.Carrier;
 import io.ibid.peer.transport.tls.Identity;
 import io.ibid.peer.transport.tls.PeerCredential;
@@ -150,9 +149,9 @@ public final class PeerAuthenticator {
 
     /** Runs the TLS handshake inside the pipe, whose other end may be anywhere. Closes the pipe when it fails. */
     public SocketWire authenticate(MessagePipe pipe, boolean isDialler) throws IOException {
-        Carrier.Kind kind = pipe instanceof StreamLine.Connection ? Carrier.Kind.STREAM : Carrier.Kind.NETWORK;
+
         String host = pipe.remoteAddress().replaceFirst(":\\d+$", "");
-        return authenticate(pipe, isDialler, new Carrier(kind, pipe.profile(), host));
+        return authenticate(pipe, isDialler, new Carrier(Carrier.Kind.NETWORK, pipe.profile(), host));
     }
 
     /**

@@ -146,8 +146,7 @@ public record Authorities(
     /**
      * Returns the identity that the server presents to peers. A rotation cannot replace the server's peer key, which is
      * its name, and earlier backups hold that key. So from the first rotation on, the server authenticates with a
-     * <em>link key</em> that is never stored. It keeps a certificate of its peer key for peers of release 0.2.0. Later
-     * releases reject that certificate.
+     * <em>link key</em> that is never stored. Peers reject the certificate of its peer key in a handshake.
      */
     public Identity serverIdentity(PeerKey server, Identity.Mode mode) {
         if (generation == 0) {

@@ -24,8 +24,7 @@ import javax.crypto.SecretKey;
  */
 final class Challenge {
     /**
-     * The dialler offers this by ALPN to signal that it can respond. No listener selects it, and those of releases up
-     * to 0.2.0 ignore it.
+     * The dialler offers this by ALPN to signal that it can respond. No listener selects it.
      */
     static final String PROTOCOL = "ibid-challenge";
 

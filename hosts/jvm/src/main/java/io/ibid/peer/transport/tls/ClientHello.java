@@ -5,17 +5,14 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the application protocols (ALPN) that the first message of TLS offers. They decide which certificate the
  * accepting peer presents, and Conscrypt asks for that certificate before it looks at them.
- *
- * @param isOnlyTls13 whether the message offers no other version. That holds for peers, but not for most other clients
  */
-record ClientHello(List<String> protocols, boolean isOnlyTls13) {
+record ClientHello(List<String> protocols) {
     /** With a post-quantum key share the message has about 2 KB. */
     private static final int BYTES_MAX = 32 << 10;
 
@@ -23,9 +20,8 @@ record ClientHello(List<String> protocols, boolean isOnlyTls13) {
     static final int HANDSHAKE_RECORD = 22;
     private static final int VERSION_AND_RANDOM_BYTES = 34;
     private static final int ALPN_EXTENSION = 16;
-    private static final int VERSIONS_EXTENSION = 43;
-    private static final byte[] ONLY_TLS_13 = {2, 3, 4};
-    private static final ClientHello MALFORMED = new ClientHello(List.of(), false);
+
+    private static final ClientHello MALFORMED = new ClientHello(List.of());
 
     /**
      * @param received all bytes of the connection so far
@@ -61,7 +57,7 @@ record ClientHello(List<String> protocols, boolean isOnlyTls13) {
 
     /** RFC 8446, section 4.1.2, and RFC 7301. */
     private static ClientHello read(ByteBuffer hello) {
-        boolean isOnlyTls13 = false;
+
         List<String> protocols = new ArrayList<>();
         try {
             take(hello, VERSION_AND_RANDOM_BYTES);
@@ -71,15 +67,13 @@ record ClientHello(List<String> protocols, boolean isOnlyTls13) {
             for (ByteBuffer extensions = vector(hello, 2); extensions.hasRemaining(); ) {
                 int type = number(extensions, 2);
                 ByteBuffer extension = vector(extensions, 2);
-                if (type == VERSIONS_EXTENSION) {
-                    isOnlyTls13 = Arrays.equals(take(extension, extension.remaining()), ONLY_TLS_13);
-                } else if (type == ALPN_EXTENSION) {
+                if (type == ALPN_EXTENSION) {
                     for (ByteBuffer names = vector(extension, 2); names.hasRemaining(); ) {
                         protocols.add(new String(take(names, number(names, 1)), StandardCharsets.US_ASCII));
                     }
                 }
             }
-            return new ClientHello(protocols, isOnlyTls13);
+            return new ClientHello(protocols);
         } catch (BufferUnderflowException malformed) {
             return MALFORMED;
         }

@@ -1,6 +1,5 @@
 package io.ibid.peer.transport.tls;
 
-import io.ibid.peer.platform.TlsProvider;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -28,9 +27,7 @@ final class DiallerHandshake extends Handshake {
     Tls.Secured shakeHands() throws IOException {
         SSLSocket socket =
                 newSocket(context, new LayeredSocket(plain, responder.input(), responder.output()), true, offer());
-        if (!carrier.isRadio()) {
-            context.showLinkKeyIf(() -> !BY_LOGIN.equals(TlsProvider.negotiating(socket)));
-        }
+
         Tls.Secured secured;
         try {
             secured = complete(context, socket);
@@ -50,7 +47,7 @@ final class DiallerHandshake extends Handshake {
             if (own.shared() != null) {
                 protocols.add(BY_SHARED_KEY);
             }
-            protocols.addAll(carrier.isRadio() ? List.of(BY_LOGIN_2) : List.of(BY_LOGIN_2, BY_LOGIN));
+            protocols.add(BY_LOGIN);
         }
         if (!carrier.isRadio()) {
             protocols.add(Challenge.PROTOCOL);

@@ -31,10 +31,7 @@ abstract sealed class Handshake permits DiallerHandshake, ListenerHandshake {
     private static final Logger log = Logs.of(Handshake.class);
 
     static final String BY_SHARED_KEY = "ibid-shared-key";
-    static final String BY_LOGIN = "ibid-login";
-
-    /** Like {@link #BY_LOGIN}, between peers that support {@linkplain Authorities#serverIdentity link keys}. */
-    static final String BY_LOGIN_2 = "ibid-login-2";
+    static final String BY_LOGIN = "ibid-login-2";
 
     private static final String[] VERSIONS = {"TLSv1.3"};
 

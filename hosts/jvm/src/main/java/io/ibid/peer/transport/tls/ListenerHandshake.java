@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.net.Socket;
-import java.security.PublicKey;
 import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLException;
@@ -22,42 +21,35 @@ final class ListenerHandshake extends Handshake {
     private static final byte[] UNEXPECTED_MESSAGE_ALERT = {21, 3, 3, 0, 2, 2, 10};
 
     private final @Nullable RadioSessions sessions;
-    private final LegacyDiallers legacyDiallers;
 
     /** All bytes up to the end of the ClientHello. */
     private byte[] hello = {};
 
-    /** The selected protocol; null if the handshake uses the shared key. */
-    private @Nullable String loginProtocol;
+    /** Whether the handshake uses the certificates of logins, and not the shared key. */
+    private boolean isByLogin;
 
     private boolean hasPassedChallenge;
 
     /** @param sessions null unless the carrier is a radio */
-    ListenerHandshake(
-            Socket plain,
-            Carrier carrier,
-            Credentials own,
-            @Nullable RadioSessions sessions,
-            LegacyDiallers legacyDiallers)
+    ListenerHandshake(Socket plain, Carrier carrier, Credentials own, @Nullable RadioSessions sessions)
             throws IOException {
         super(plain, carrier, own);
         this.sessions = sessions;
-        this.legacyDiallers = legacyDiallers;
     }
 
     @Override
     Tls.Secured shakeHands() throws IOException {
-        ClientHello offer = readHello();
-        List<String> offered = offer.protocols();
-        String protocol = offered.contains(BY_LOGIN_2) ? BY_LOGIN_2 : BY_LOGIN;
+        List<String> offered = readHello().protocols();
         boolean bothHaveSharedKey = own.shared() != null && offered.contains(BY_SHARED_KEY);
-        if (own.login() != null && offered.contains(protocol) && !bothHaveSharedKey) {
-            loginProtocol = protocol;
-        }
+        isByLogin = own.login() != null && offered.contains(BY_LOGIN) && !bothHaveSharedKey;
         if (own.shared() == null && own.login() == null) {
             throw deny(otherCredential());
         }
-        return carrier.isRadio() || offered.contains(Challenge.PROTOCOL) ? challenge() : acceptLegacy(offer);
+        if (!carrier.isRadio() && !offered.contains(Challenge.PROTOCOL)) {
+            throw deny(new ConnectionException(
+                    Kind.INCOMPATIBLE, "the remote side is no peer, or runs a release before 0.6.0; upgrade it"));
+        }
+        return challenge();
     }
 
     private ClientHello readHello() throws IOException {
@@ -84,7 +76,7 @@ final class ListenerHandshake extends Handshake {
         Challenge.Secret asked = secretToAsk();
         Challenge challenge = Challenge.create(asked, hello);
         output.write(challenge.encode());
-        if (!challenge.readResponse(input, own.acceptedSecrets(asked, carrier))) {
+        if (!challenge.readResponse(input, own.secrets(asked))) {
             throw deny(otherCredential());
         }
         hasPassedChallenge = true;
@@ -99,49 +91,14 @@ final class ListenerHandshake extends Handshake {
         return login.discoverySecret() == null ? Challenge.Secret.AUTHORITY_KEY : Challenge.Secret.OF_LOGIN;
     }
 
-    /** Accepts a dialler that offers no challenge. It is of a release up to 0.2.0, or not a peer at all. */
-    private Tls.Secured acceptLegacy(ClientHello offer) throws IOException {
-        boolean mayHaveSharedKey = offer.protocols().isEmpty()
-                ? offer.isOnlyTls13()
-                : offer.protocols().contains(BY_SHARED_KEY);
-        if (!isByLogin() && (own.shared() == null || !mayHaveSharedKey)) {
-            throw deny(otherCredential());
-        }
-        if (own.isStrict()) {
-            throw deny(
-                    new ConnectionException(
-                            Kind.INCOMPATIBLE,
-                            "the remote side is of release 0.2.0 or earlier, or no peer; upgrade it, or turn transports_strict_privacy off"));
-        }
-        if (isByLogin() || carrier.kind() == Carrier.Kind.STREAM) {
-            return respond(newContext());
-        }
-        if (legacyDiallers.isExpected(carrier.remote())) {
-            Tls.Secured secured = respond(newContext());
-            legacyDiallers.onConnected(remoteKey(secured));
-            return secured;
-        }
-        legacyDiallers.expect(carrier.remote(), remoteKey(respond(own.throwawayContext())));
-        throw new RedialExpectedException();
-    }
-
-    private static PublicKey remoteKey(Tls.Secured secured) throws IOException {
-        return secured.socket().getSession().getPeerCertificates()[0].getPublicKey();
-    }
-
     private TlsContext newContext() throws IOException {
-        TlsContext context = own.listenerContext(isByLogin());
-        if (BY_LOGIN.equals(loginProtocol) && !carrier.isRadio()) {
-            context.showLinkKeyIf(() -> false);
-        }
-        return context;
+        return own.listenerContext(isByLogin);
     }
 
     private Tls.Secured respond(TlsContext context) throws IOException {
         InputStream whole = new SequenceInputStream(new ByteArrayInputStream(hello), input);
         LayeredSocket below = new LayeredSocket(plain, whole, output);
-        return complete(
-                context, newSocket(context, below, false, loginProtocol == null ? List.of() : List.of(loginProtocol)));
+        return complete(context, newSocket(context, below, false, isByLogin ? List.of(BY_LOGIN) : List.of()));
     }
 
     private ConnectionException deny(ConnectionException reason) throws IOException {
@@ -152,7 +109,7 @@ final class ListenerHandshake extends Handshake {
 
     @Override
     boolean isByLogin() {
-        return loginProtocol != null;
+        return isByLogin;
     }
 
     @Override

@@ -129,23 +129,18 @@ public record PeerCredential(
     }
 
     /**
-     * Returns one secret for each trusted CA, the oldest first. A login without secrets has only its
-     * {@link #legacySecrets}.
+     * Returns one secret for each trusted CA, the oldest first. A login without secrets uses the public keys
+     * of the CAs, and so meets only its like until it is renewed.
      */
     public List<SecretKey> discoverySecrets() {
         if (discoverySecret == null) {
-            return legacySecrets();
+            return authorityKeys().reversed().stream()
+                    .map(key -> DiscoverySecrets.of(key.bytes()))
+                    .toList();
         }
         return successor == null
                 ? List.of(discoverySecret)
                 : List.of(discoverySecret, successor.discoverySecrets().getFirst());
-    }
-
-    /** Returns the discovery secrets of release 0.2.0: the public key of each trusted CA, the oldest first. */
-    public List<SecretKey> legacySecrets() {
-        return authorityKeys().reversed().stream()
-                .map(key -> DiscoverySecrets.of(key.bytes()))
-                .toList();
     }
 
     @Override

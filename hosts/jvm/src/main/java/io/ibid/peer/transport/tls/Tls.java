@@ -5,7 +5,6 @@ import io.ibid.peer.transport.stream.InflowMeter;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.KeyPair;
-import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +21,6 @@ public final class Tls {
     private final KeyPair device;
     private final @Nullable SharedKey shared;
     private final TlsContext.@Nullable Group group;
-    private final LegacyDiallers legacyDiallers = new LegacyDiallers();
-    private volatile BooleanSupplier isPrivacyStrict = () -> false;
     private @Nullable RadioSessions radioSessions;
 
     /**
@@ -44,15 +41,6 @@ public final class Tls {
         return shared != null;
     }
 
-    /** Sets the supplier of the setting {@code transports_strict_privacy}, which each handshake reads. */
-    public void followPrivacySetting(BooleanSupplier isStrict) {
-        isPrivacyStrict = isStrict;
-    }
-
-    public boolean isPrivacyStrict() {
-        return isPrivacyStrict.getAsBoolean();
-    }
-
     /** Runs the handshake on a TCP connection. Blocks; the caller closes the socket when it fails. */
     public Secured secure(Socket plain, boolean isDialler, Identity identity) throws IOException {
         return secure(
@@ -66,11 +54,11 @@ public final class Tls {
     }
 
     public Secured secure(Socket plain, boolean isDialler, Identity identity, Carrier carrier) throws IOException {
-        Credentials own = new Credentials(device, shared, group, identity, isPrivacyStrict());
+        Credentials own = new Credentials(device, shared, group, identity);
         RadioSessions sessions = carrier.isRadio() ? radioSessionsOf(identity) : null;
         return isDialler
                 ? new DiallerHandshake(plain, carrier, own, sessions).run()
-                : new ListenerHandshake(plain, carrier, own, sessions, legacyDiallers).run();
+                : new ListenerHandshake(plain, carrier, own, sessions).run();
     }
 
     private synchronized RadioSessions radioSessionsOf(Identity identity) {

@@ -9,7 +9,6 @@ import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -38,7 +37,6 @@ final class TlsContext {
     private final @Nullable Group group;
     private final @Nullable CertifiedKey login;
     private volatile boolean isByLogin;
-    private volatile BooleanSupplier remoteKnowsLinkKeys = () -> true;
 
     /** Saves a second verification after a full handshake. */
     private volatile @Nullable Verified latest;
@@ -64,14 +62,6 @@ final class TlsContext {
         return (SSLSocket) context.getSocketFactory().createSocket(below, HOST, below.getPort(), false);
     }
 
-    /**
-     * Sets when to present the link key; see {@link Authorities#serverIdentity}. Only a server that has a link key
-     * evaluates the condition.
-     */
-    void showLinkKeyIf(BooleanSupplier condition) {
-        remoteKnowsLinkKeys = condition;
-    }
-
     /** Whether the latest remote certificate was treated as that of a login. */
     boolean isByLogin() {
         return isByLogin;
@@ -81,7 +71,7 @@ final class TlsContext {
         if (group != null && !isByLogin) {
             return group.own();
         }
-        return identity.linkKey() != null && remoteKnowsLinkKeys.getAsBoolean() ? identity.linkKey() : login;
+        return identity.linkKey() != null ? identity.linkKey() : login;
     }
 
     /**

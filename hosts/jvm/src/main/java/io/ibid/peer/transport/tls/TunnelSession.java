@@ -144,17 +144,12 @@ final class TunnelSession implements TunnelSecurity.Session {
     }
 
     /**
-     * Chooses the trust by the responder's certificate, since Conscrypt does not report the protocol yet. Only a server
-     * with a link key needs the protocol too, because it has two certificates of one kind.
+     * Chooses the trust by the responder's certificate, since Conscrypt does not report the protocol yet.
      */
     private Trust chosenByResponder(X509Certificate certificate) throws CertificateException {
-        List<Trust> ofKind = trusts.stream()
+        return trusts.stream()
                 .filter(each ->
                         PeerCredential.isOfLogin(each.own().certificate()) == PeerCredential.isOfLogin(certificate))
-                .toList();
-        boolean isAmbiguous = ofKind.stream().map(Trust::own).distinct().count() > 1;
-        return ofKind.stream()
-                .filter(each -> !isAmbiguous || each.protocol().equals(TlsProvider.negotiating(engine)))
                 .findFirst()
                 .orElseThrow(() -> new CertificateException(NO_TUNNEL));
     }

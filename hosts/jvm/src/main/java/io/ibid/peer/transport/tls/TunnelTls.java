@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TunnelTls implements TunnelSecurity {
     private static final String BY_SHARED_KEY = "ibid-tunnel-shared-key";
-    private static final String BY_LOGIN = "ibid-tunnel-login";
-    private static final String BY_LOGIN_2 = "ibid-tunnel-login-2";
+
+    private static final String BY_LOGIN = "ibid-tunnel-login-2";
     private static final String BY_DEVICE_KEY = "ibid-tunnel-device-key";
 
     private final KeyPair device;
@@ -72,8 +72,7 @@ public final class TunnelTls implements TunnelSecurity {
             TunnelSession.Verifier verifier =
                     remote -> new Proof.ByCertificate(credential.verify(remote), credential, now);
             CertifiedKey own = ofDevice(credential.certificate());
-            trusts.add(new Trust(BY_LOGIN_2, now.linkKey() == null ? own : now.linkKey(), verifier));
-            trusts.add(new Trust(BY_LOGIN, own, verifier));
+            trusts.add(new Trust(BY_LOGIN, now.linkKey() == null ? own : now.linkKey(), verifier));
         }
         if (shared == null && !isCertified && allowsDeviceKey) {
             trusts.add(new Trust(BY_DEVICE_KEY, ofDevice(certificate()), remote -> new Proof.None()));

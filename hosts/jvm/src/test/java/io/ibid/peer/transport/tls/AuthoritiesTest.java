@@ -83,7 +83,9 @@ class AuthoritiesTest {
         assertThat(overlap.discoverySecrets())
                 .containsExactly(login(before).discoverySecret(), login(after).discoverySecret())
                 .doesNotHaveDuplicates()
-                .doesNotContainAnyElementsOf(overlap.legacySecrets());
+                .doesNotContainAnyElementsOf(
+                        new PeerCredential(overlap.certificate(), overlap.grant(), overlap.authority())
+                                .discoverySecrets());
         assertThat(overlap.successor().discoverySecrets())
                 .isEqualTo(login(after).discoverySecrets());
     }

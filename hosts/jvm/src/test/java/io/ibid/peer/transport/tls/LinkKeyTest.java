@@ -12,16 +12,10 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.cert.Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.FutureTask;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -118,32 +112,5 @@ class LinkKeyTest {
             assertThatThrownBy(() -> nameInTunnel(impostor, login(after), serverDials))
                     .hasStackTraceContaining("poses as the server");
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void a_device_that_knows_no_link_keys_is_shown_the_peer_key(boolean serverDials) throws Exception {
-        CertifiedKey own = new CertifiedKey(
-                deviceKeys.getPrivate(), login(after).credential().certificate());
-        Certificate shown = link(server(after), serverDials, plain -> {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    new KeyManager[] {new HandshakeKey(() -> own)},
-                    new TrustManager[] {new PeerTrust(any -> {})},
-                    null);
-            SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain, null, 0, false);
-            socket.setUseClientMode(!serverDials);
-            SSLParameters parameters = socket.getSSLParameters();
-            parameters.setNeedClientAuth(true);
-            parameters.setApplicationProtocols(new String[] {"ibid-login"});
-            socket.setSSLParameters(parameters);
-            return socket.getSession().getPeerCertificates()[0];
-        });
-        assertThat(shown.getPublicKey()).isEqualTo(serverKeys.getPublic());
-
-        TunnelSession released = new TunnelSession(
-                List.of(new TunnelSession.Trust("ibid-tunnel-login", own, any -> new Proof.None())),
-                serverDials ? null : name(serverKeys));
-        assertThat(nameInTunnel(server(after), released, serverDials)).isEqualTo(name(serverKeys));
     }
 }

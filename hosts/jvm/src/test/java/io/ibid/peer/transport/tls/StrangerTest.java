@@ -7,14 +7,12 @@ import static io.ibid.peer.transport.tls.TappedLink.newServer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.env.ConnectionFailure.Kind;
-import io.ibid.peer.transport.TestKeys;
 import io.ibid.peer.transport.tls.TappedLink.Device;
 import java.io.ByteArrayInputStream;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import javax.crypto.SecretKey;
 import javax.net.ssl.KeyManager;
@@ -22,7 +20,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -35,14 +32,13 @@ class StrangerTest {
     StrangerTest() throws GeneralSecurityException {}
 
     /**
-     * Dials as releases up to 0.2.0 do, but trusts any certificate. Returns whether the listener has accepted the link.
+     * Dials without responding to a challenge, and trusts any certificate.
      */
-    private boolean dialPlainly(Device listener, @Nullable CertifiedKey own, String versions, String... protocols)
-            throws Exception {
+    private void dialPlainly(Device listener, String versions, String... protocols) throws Exception {
         TappedLink.Side client = plain -> {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
-                    new KeyManager[] {new HandshakeKey(() -> own)},
+                    new KeyManager[] {new HandshakeKey(() -> null)},
                     new TrustManager[] {new PeerTrust(any -> shown.add(any.getPublicKey()))},
                     null);
             SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain, "peer", 1, false);
@@ -53,7 +49,10 @@ class StrangerTest {
             socket.startHandshake();
             return null;
         };
-        return TappedLink.between(client, listener.side(false, LAN)).listener().proof() != null;
+        assertThat(TappedLink.between(client, listener.side(false, LAN))
+                        .listener()
+                        .proof())
+                .isNull();
     }
 
     private Device withoutSecret() {
@@ -64,46 +63,19 @@ class StrangerTest {
 
     @Test
     void a_plain_client_sees_no_certificate() throws Exception {
-        dialPlainly(new Device(KEY), null, "TLSv1.3 TLSv1.2");
-        dialPlainly(new Device(KEY), null, "TLSv1.3", "h2");
-        dialPlainly(new Device(KEY), null, "TLSv1.3", Challenge.PROTOCOL);
-        dialPlainly(new Device(null).logIn(server), null, "TLSv1.3");
+        dialPlainly(new Device(KEY), "TLSv1.3 TLSv1.2");
+        dialPlainly(new Device(KEY), "TLSv1.3", "h2");
+        dialPlainly(new Device(KEY), "TLSv1.3", Challenge.PROTOCOL);
+        dialPlainly(new Device(null).logIn(server), "TLSv1.3");
         assertThat(shown).isEmpty();
     }
 
     @Test
-    void a_released_dialler_sees_the_peer_key_only_after_it_has_proved_the_shared_key() throws Exception {
-        Device listener = new Device(KEY);
-        CertifiedKey member = KEY.unnamedMember(TestKeys.device()).own();
-        CertifiedKey foreign = SharedKey.parse(SharedKey.generatePem())
-                .unnamedMember(TestKeys.device())
-                .own();
-        for (CertifiedKey own : Arrays.asList(null, foreign, member)) {
-            assertThat(dialPlainly(listener, own, "TLSv1.3")).isFalse();
-        }
-        assertThat(dialPlainly(listener, member, "TLSv1.3")).isTrue();
-        dialPlainly(listener, null, "TLSv1.3");
-        assertThat(shown).hasSize(5).doesNotHaveDuplicates().element(3).isEqualTo(listener.keys.getPublic());
-    }
-
-    @Test
-    void a_released_dialler_whose_address_never_repeats_links_at_its_third_dial() {
-        LegacyDiallers diallers = new LegacyDiallers();
-        PublicKey key = TestKeys.device().getPublic();
-        diallers.expect("first", key);
-        assertThat(diallers.isExpected("second")).isFalse();
-        diallers.expect("second", key);
-        assertThat(diallers.isExpected("third")).isTrue();
-        diallers.onConnected(key);
-        assertThat(diallers.isExpected("third")).isFalse();
-    }
-
-    @Test
-    void strict_privacy_admits_only_peers_that_prove_a_real_secret() throws Exception {
+    void a_listener_admits_only_peers_that_prove_a_real_secret() throws Exception {
         Device listener = new Device(KEY).logIn(server);
-        listener.tls.followPrivacySetting(() -> true);
-        dialPlainly(listener, null, "TLSv1.3");
-        dialPlainly(listener, null, "TLSv1.3", Handshake.BY_LOGIN);
+
+        dialPlainly(listener, "TLSv1.3");
+        dialPlainly(listener, "TLSv1.3", Handshake.BY_LOGIN);
         assertThat(shown).isEmpty();
         assertThat(withoutSecret().dial(listener, LAN).isLinked()).isFalse();
         assertThat(new Device(KEY).dial(listener, LAN).isLinked()).isTrue();
@@ -129,13 +101,15 @@ class StrangerTest {
     }
 
     @Test
-    void a_login_without_a_secret_still_links_but_on_a_radio_it_must_be_dialled() throws Exception {
+    void a_login_without_a_secret_links_only_with_its_like() throws Exception {
         Device recent = new Device(null).logIn(server);
-        assertThat(withoutSecret().dial(recent, LAN).isLinked()).isTrue();
-        assertThat(recent.dial(withoutSecret(), LAN).isLinked()).isTrue();
-        assertThat(recent.dial(withoutSecret(), RADIO).isLinked()).isTrue();
-        assertThat(withoutSecret().dial(withoutSecret(), RADIO).isLinked()).isTrue();
-        assertRejected(withoutSecret().dial(recent, RADIO), Kind.OTHER_AUTHORITY);
+
+        for (Carrier carrier : List.of(LAN, RADIO)) {
+            assertThat(withoutSecret().dial(withoutSecret(), carrier).isLinked())
+                    .isTrue();
+            assertRejected(withoutSecret().dial(recent, carrier), Kind.OTHER_AUTHORITY);
+            assertRejected(recent.dial(withoutSecret(), carrier), Kind.OTHER_AUTHORITY);
+        }
     }
 
     @Test
