@@ -14,7 +14,7 @@ import java.util.Map;
  */
 final class ServerReport implements SideChannel.Handler {
     private final Presence presence;
-    private final ChannelLink link;
+
     private final RecordQueue queue;
     /**
      * The versions that the server has or will get. A peer that leaves is removed, because the server lets its record
@@ -24,7 +24,7 @@ final class ServerReport implements SideChannel.Handler {
 
     ServerReport(Presence presence, ChannelLink link) {
         this.presence = presence;
-        this.link = link;
+
         this.queue = new RecordQueue(link, presence::record);
     }
 
