@@ -40,7 +40,17 @@ class RecordedSessionTest extends SessionFixture {
     private static final String RESOURCES = "src/test/resources/io/ibid/simulation/sessions";
 
     private static final List<String> KEPT = List.of(
-            "2026-11", "2026-12", "0.1.0", "refusals", "0.2.0", "renewal", "resuming", "0.3.0", "sets", "differences");
+            "2026-11",
+            "2026-12",
+            "0.1.0",
+            "refusals",
+            "0.2.0",
+            "renewal",
+            "resuming",
+            "0.3.0",
+            "sets",
+            "differences",
+            "held-by-query");
 
     private final List<String> frames = new ArrayList<>();
     private final TreeSet<String> kinds = new TreeSet<>();
@@ -61,8 +71,9 @@ class RecordedSessionTest extends SessionFixture {
         for (String name : KEPT) {
             told(recorded(name).lines().filter(line -> !line.startsWith(" ")).toList());
         }
-        for (Class<?> sealed : List.of(Message.class, HeldStep.class, SetsStep.class)) {
+        for (Class<?> sealed : List.of(Message.class, HeldStep.class, HeldStep.Question.class, SetsStep.class)) {
             assertThat(sealed.getPermittedSubclasses())
+                    .filteredOn(Class::isRecord)
                     .extracting(Class::getSimpleName)
                     .isSubsetOf(kinds);
         }
@@ -87,6 +98,7 @@ class RecordedSessionTest extends SessionFixture {
         aFewChanges();
         aMeshWhereOneIsGone();
         aQueryThatDocumentsHaveLeft();
+        aFurtherQuery();
         aDownloadThatBreaksOff();
         forgottenDeletions();
         aRefusal();
@@ -145,6 +157,19 @@ class RecordedSessionTest extends SessionFixture {
             lab.run(1_500);
             device.die(false);
         }
+    }
+
+    /** The second query on a collection asks only about its own copies. */
+    private void aFurtherQuery() {
+        lab.write(server, t -> {
+            Lab.insert(t, "boats", "a", "size", 1);
+            Lab.insert(t, "boats", "b", "size", 2);
+        });
+        lab.start(device, List.of(server), "SELECT * FROM `boats` WHERE `boats`.`size` = 1");
+        lab.run(1_500);
+        lab.subscribe(device, "SELECT * FROM `boats` WHERE `boats`.`size` = 2");
+        lab.run(1_500);
+        device.die(false);
     }
 
     /** The sender crashes when the first piece has arrived, and restarts soon. */

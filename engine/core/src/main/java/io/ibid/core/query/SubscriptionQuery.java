@@ -71,6 +71,7 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
     private final byte[] canonicalArguments;
     private final int sizeBytes;
     private volatile Value.@Nullable Binary digest;
+    private volatile @Nullable String argumentsJson;
     private final @Nullable ConditionFilter condition;
     private final Criteria.Alternatives criteria;
     private final FieldUse read;
@@ -495,6 +496,16 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
     /** Returns exactly the arguments that the canonical text refers to. */
     public Value.Struct arguments() {
         return arguments;
+    }
+
+    /** Returns the {@link #arguments} as JSON. It is computed once, because tokens and tables are sorted by it. */
+    public String argumentsJson() {
+        String known = argumentsJson;
+        if (known == null) {
+            known = Json.write(arguments);
+            argumentsJson = known;
+        }
+        return known;
     }
 
     @Override

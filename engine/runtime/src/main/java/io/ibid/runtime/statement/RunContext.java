@@ -5,7 +5,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.SubscriptionMatcher;
 import io.ibid.core.query.data.LoginCheckedTarget;
 import io.ibid.core.query.data.PeerContext;
 import io.ibid.core.query.data.Row;
@@ -15,7 +15,6 @@ import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,7 @@ final class RunContext implements PeerContext {
 
     private final Permissions permissions;
     /** The subscriptions by collection, each as they were at their first use. */
-    private final Map<String, List<SubscriptionQuery>> subscriptions = new TreeMap<>();
+    private final Map<String, SubscriptionMatcher> subscriptions = new TreeMap<>();
 
     RunContext(Database database, boolean isServer, ExecuteOptions how) {
         this.database = database;
@@ -103,8 +102,11 @@ final class RunContext implements PeerContext {
     public boolean isSubscribed(String collection, Row row) {
         return isServer
                 || isLocal(collection)
-                || subscriptions.computeIfAbsent(collection, database.sync().subscriptions()::admitted).stream()
-                        .anyMatch(query -> query.matches(row.withTyping(query.typing())));
+                || subscriptions.computeIfAbsent(collection, this::matcherOf).matches(row);
+    }
+
+    private SubscriptionMatcher matcherOf(String collection) {
+        return new SubscriptionMatcher(database.sync().subscriptions().admitted(collection));
     }
 
     @Override

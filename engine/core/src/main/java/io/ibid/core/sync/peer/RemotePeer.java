@@ -127,6 +127,11 @@ public record RemotePeer(
         return isServer() || grant.issuedAtMs() > 0;
     }
 
+    /** Returns whether a HELD request may name the queries that it concerns. */
+    public boolean answersHeldByQuery() {
+        return has(Message.Hello.HELD_BY_QUERY);
+    }
+
     private boolean has(long capability) {
         return (capabilities & capability) != 0;
     }

@@ -5,6 +5,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.query.SubscriptionMatcher;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.relay.VersionVerifier;
@@ -43,6 +44,9 @@ final class AcceptancePolicy implements Reception {
     private final boolean resurrects;
     private final Set<ContentHash> skippedVersions;
     private final SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
+
+    /** By collection. Filled on demand. */
+    private final SortedMap<String, SubscriptionMatcher> matchers = new TreeMap<>();
 
     /** Whether some sender has completed the query for all collections. */
     private final boolean hasEverything;
@@ -188,7 +192,9 @@ final class AcceptancePolicy implements Reception {
 
     @Override
     public boolean selects(String collection, Row row) {
-        return queries.getOrDefault(collection, List.of()).stream().anyMatch(query -> query.matches(row));
+        return matchers.computeIfAbsent(
+                        collection, name -> new SubscriptionMatcher(queries.getOrDefault(name, List.of())))
+                .matches(row);
     }
 
     @Override

@@ -1,15 +1,17 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.crdt.Document;
 import io.ibid.core.env.CheckedPhase;
+import io.ibid.core.query.SubscriptionMatcher;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.read.Published;
-import io.ibid.core.store.read.RecordScan;
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.context.SessionKey;
+import io.ibid.core.sync.peer.Permitted;
 import io.ibid.core.sync.reconcile.HashFilter;
 import io.ibid.core.sync.reconcile.ItemHash;
+import io.ibid.core.sync.subscription.DocumentFinder;
 import io.ibid.core.sync.wire.HeldStep;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -27,15 +29,10 @@ import java.util.function.Predicate;
 
 /**
  * Responds to HELD, with which a sender asks which documents of a collection we hold. The sender asks between two
- * units, one request at a time. We respond to ASK with a filter of all documents that we hold. If the sender has fewer
+ * units, one request at a time. We respond to ASK with a filter of the documents that it concerns. If the sender has fewer
  * candidates than that, we request their LIST instead, and respond with the hits. Loop only.
  */
 final class HeldResponder {
-    /**
-     * A list takes eight bytes for each candidate, and a filter a byte and a quarter for each document that we hold.
-     */
-    private static final int HELD_PER_CANDIDATE = 6;
-
     private sealed interface Phase extends CheckedPhase<Phase> {
         record Idle() implements Phase {}
 
@@ -43,12 +40,12 @@ final class HeldResponder {
         record AwaitingBarrier() implements Phase {}
 
         /** The request waits until the staged changes are written to the scratch storage. */
-        record AwaitingFlush(Message.Held request) implements Phase {}
+        record AwaitingFlush(Message.Held request, HeldStep.Question question) implements Phase {}
 
         record Scanning() implements Phase {}
 
         /** We have responded to this ASK with LIST_PLEASE. */
-        record AwaitingList(Message.Held ask) implements Phase {}
+        record AwaitingList(String collection, HeldStep.Question question) implements Phase {}
 
         @Override
         default boolean canBecome(Phase next) {
@@ -82,29 +79,34 @@ final class HeldResponder {
     }
 
     void on(Message.Held next) {
-        if (next.step() instanceof HeldStep.Listing(List<Long> hashes)) {
-            if (!expectsList(next.collection(), hashes.size())) {
-                throw new ProtocolException("HELD with a list that was not requested");
-            }
-        } else if (isBusy()) {
-            throw new ProtocolException("HELD before the previous request was answered");
-        }
-
+        HeldStep.Question question = questionOf(next);
         phase = phase.transitionTo(new Phase.AwaitingBarrier(), this);
         context.barrier(() -> {
-            phase = phase.transitionTo(new Phase.AwaitingFlush(next), this);
+            phase = phase.transitionTo(new Phase.AwaitingFlush(next, question), this);
             scanIfReady();
         });
     }
 
-    private boolean expectsList(String collection, int candidates) {
-        return phase instanceof Phase.AwaitingList(Message.Held ask)
-                && new Message.Held(collection, new HeldStep.Ask(candidates)).equals(ask);
+    /** Returns the question that the request asks, or to which its list belongs. */
+    private HeldStep.Question questionOf(Message.Held request) {
+        if (request.step() instanceof HeldStep.Question question) {
+            if (isBusy()) {
+                throw new ProtocolException("HELD before the previous request was answered");
+            }
+            return question;
+        }
+        if (request.step() instanceof HeldStep.Listing(List<Long> hashes)
+                && phase instanceof Phase.AwaitingList(String collection, HeldStep.Question question)
+                && collection.equals(request.collection())
+                && question.candidates() == hashes.size()) {
+            return question;
+        }
+        throw new ProtocolException("HELD with a list that was not requested");
     }
 
     /** Starts the scan for an open request once all staged changes can be read. */
     void scanIfReady() {
-        if (!(phase instanceof Phase.AwaitingFlush(Message.Held open))) {
+        if (!(phase instanceof Phase.AwaitingFlush(Message.Held open, HeldStep.Question question))) {
             return;
         }
         List<Segment> staged = lanes.sealAll();
@@ -117,15 +119,20 @@ final class HeldResponder {
         Published snapshot = context.published();
         HeldDocuments held = new HeldDocuments(
                 collection,
-                queries.on(collection),
-                context::mayCompare,
+                question,
+                new SubscriptionMatcher(
+                        question instanceof HeldStep.AskOfQueries named
+                                ? queries.on(collection, named.queries())
+                                : queries.on(collection)),
+                context.comparable(),
                 snapshot,
                 staged,
                 SessionKey.heldHash(),
                 reusable.isOffered());
         context.scan(snapshot, () -> held.respondTo(open.step()), response -> {
             boolean needsList = response instanceof HeldStep.ListRequest;
-            phase = phase.transitionTo(needsList ? new Phase.AwaitingList(open) : new Phase.Idle(), this);
+            phase = phase.transitionTo(
+                    needsList ? new Phase.AwaitingList(collection, question) : new Phase.Idle(), this);
             context.session().send(new Message.Held(collection, response));
         });
     }
@@ -136,14 +143,15 @@ final class HeldResponder {
     }
 
     /**
-     * The documents that we hold of a collection: those that one of our queries selects in our own version, and those
-     * that are staged. A document that no query selects stays as it is, so the sender need not know of it. Scanned
-     * once, off the loop.
+     * The documents that we hold of a collection: those that one of the question's queries selects in our own version,
+     * or may select once the staged changes are applied. Any other document stays as it is or concerns another lane, so
+     * the sender need not know of it. Scanned once, off the loop.
      */
     private record HeldDocuments(
             String collection,
-            List<SubscriptionQuery> queries,
-            Predicate<DocumentKey> mayName,
+            HeldStep.Question question,
+            SubscriptionMatcher queries,
+            Permitted mayName,
             Published snapshot,
             List<Segment> staged,
             ItemHash hash,
@@ -151,14 +159,13 @@ final class HeldResponder {
 
         HeldStep respondTo(HeldStep request) {
             return switch (request) {
-                case HeldStep.Ask(int candidates) -> filterOrListRequest(candidates);
+                case HeldStep.Question asked -> filterOrListRequest(asked.filterItemsMax());
                 case HeldStep.Listing(List<Long> candidates) -> hits(candidates);
                 default -> throw new AssertionError("not a request: " + request);
             };
         }
 
-        private HeldStep filterOrListRequest(int candidates) {
-            int max = SyncThreshold.HELD_FILTER_ITEMS.cap(HELD_PER_CANDIDATE * candidates + Long.BYTES);
+        private HeldStep filterOrListRequest(int max) {
             Set<Long> held = new TreeSet<>();
             scanWhile(document -> !held.add(document) || held.size() <= max);
             if (held.size() > max) {
@@ -197,21 +204,22 @@ final class HeldResponder {
 
         /** Passes the hash of each document to the visitor, until that returns false. */
         private void scanWhile(LongPredicate visitor) {
-            if (!queries.isEmpty()) {
-                try (RecordScan scan = snapshot.records(collection)) {
-                    for (Record record = scan.next(); record != null; record = scan.next()) {
-                        if (isSelected(record)
-                                && mayName.test(record.key())
-                                && !visitor.test(hash.hash(record.key()))) {
-                            return;
-                        }
-                    }
-                }
+            List<SubscriptionQuery> all = queries.queries();
+            boolean selectsAll = all.stream().anyMatch(SubscriptionQuery::isUnfiltered);
+            // All queries together select most of the collection, so a scan is cheaper than their statements.
+            List<SubscriptionQuery> narrowing = question instanceof HeldStep.AskOfQueries ? all : List.of();
+            Predicate<Record> visitIfSelected =
+                    record -> !(selectsAll || isSelected(record)) || visitor.test(hash.hash(record.key()));
+            if (!all.isEmpty()
+                    && !new DocumentFinder(snapshot, collection, mayName, narrowing).scanWhile(visitIfSelected)) {
+                return;
             }
             for (Segment segment : staged) {
                 Segment.Scan scan = segment.scan();
                 for (IncomingUnit.Staged entry = scan.next(); entry != null; entry = scan.next()) {
-                    if (entry.key().collection().equals(collection) && !visitor.test(hash.hash(entry.key()))) {
+                    if (entry.key().collection().equals(collection)
+                            && (question instanceof HeldStep.Ask || selectsAll || mayBeSelected(entry))
+                            && !visitor.test(hash.hash(entry.key()))) {
                         return;
                     }
                 }
@@ -219,12 +227,18 @@ final class HeldResponder {
         }
 
         private boolean isSelected(Record record) {
-            for (SubscriptionQuery query : queries) {
-                if (query.isUnfiltered() || (!record.isTombstone() && query.matches(record.row(query.typing())))) {
-                    return true;
-                }
+            return !record.isTombstone() && queries.matches(record.row());
+        }
+
+        /** Returns whether a query selects the document once the entry is merged, or the entry builds on another one. */
+        private boolean mayBeSelected(IncomingUnit.Staged entry) {
+            Record own = snapshot.record(entry.key());
+            Document merged = own == null ? new Document() : own.document().copy();
+            if (!merged.applicable(entry.delta())) {
+                return true;
             }
-            return false;
+            merged.merge(entry.delta(), snapshot.commitId() + 1);
+            return isSelected(Record.of(entry.key(), merged));
         }
     }
 }

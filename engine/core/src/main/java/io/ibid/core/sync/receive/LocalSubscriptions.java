@@ -217,6 +217,20 @@ final class LocalSubscriptions {
         return queries;
     }
 
+    /** Returns those of the queries {@link #on} the collection that have these ids. */
+    List<SubscriptionQuery> on(String collection, List<Long> ids) {
+        List<SubscriptionQuery> queries = new ArrayList<>();
+        for (long id : ids) {
+            Subscription subscription = QueryTable.find(subscriptions, Subscription::id, id);
+            if (subscription != null
+                    && subscription.query != null
+                    && subscription.query.collection().equals(collection)) {
+                queries.add(subscription.query);
+            }
+        }
+        return queries;
+    }
+
     /** Drops the queries that only earlier revisions held, since the sender will not name those revisions again. */
     void dropRevisionsBefore(long someRevision) {
         if (hasCancelled()) {

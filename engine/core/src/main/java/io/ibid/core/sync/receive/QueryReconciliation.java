@@ -311,6 +311,8 @@ final class QueryReconciliation {
                 key.hash(),
                 context.comparable(),
                 wanted.keySet(),
+                // A new query would read the whole collection, only to save the bytes of a rare unselected copy.
+                purpose == Purpose.FIRST_SYNC ? Selection.SearchScope.SELECTED : Selection.SearchScope.COLLECTION,
                 (record, hash) -> wanted.put(
                         hash, relay.lacksSignature(snapshot, record) ? RelayPolicy.UNSIGNED_COPY : record.vv()));
         return wanted;

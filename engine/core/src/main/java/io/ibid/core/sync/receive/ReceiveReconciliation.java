@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.query.SubscriptionMatcher;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.context.SessionKey;
@@ -374,7 +375,7 @@ final class ReceiveReconciliation {
 
         return new UnselectedCopies(
                 collection,
-                queries.on(collection),
+                new SubscriptionMatcher(queries.on(collection)),
                 context::mayCompare,
                 order,
                 left.getOrDefault(collection, UnselectedCopies.FIRST_HASH));

@@ -1,15 +1,13 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.SubscriptionMatcher;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.RecordScan;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.reconcile.ItemHash;
-import io.ibid.core.sync.subscription.Selection;
 import io.ibid.core.sync.wire.ReconStep;
-import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -26,11 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param fromHash where an earlier page had to stop, or {@link #FIRST_HASH}
  */
 record UnselectedCopies(
-        String collection,
-        List<SubscriptionQuery> queries,
-        Predicate<DocumentKey> mayName,
-        ItemHash order,
-        long fromHash) {
+        String collection, SubscriptionMatcher queries, Predicate<DocumentKey> mayName, ItemHash order, long fromHash) {
     static final long FIRST_HASH = Long.MIN_VALUE;
 
     /**
@@ -77,8 +71,6 @@ record UnselectedCopies(
     }
 
     private boolean isUnselected(Record record) {
-        return !record.isTombstone()
-                && mayName.test(record.key())
-                && queries.stream().noneMatch(query -> Selection.selects(query, record));
+        return !record.isTombstone() && mayName.test(record.key()) && !queries.matches(record.row());
     }
 }

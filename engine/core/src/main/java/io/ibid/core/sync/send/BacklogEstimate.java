@@ -94,7 +94,7 @@ public record BacklogEstimate(long documents, long bytes) {
     /** @param scanned how many documents were seen, those that the estimate leaves out included */
     private record Sample(BacklogEstimate estimate, long scanned) {
         BacklogEstimate scaledTo(long documents) {
-            return documents <= scanned
+            return documents <= scanned || scanned == 0
                     ? estimate
                     : new BacklogEstimate(
                             estimate.documents * documents / scanned,
@@ -163,10 +163,15 @@ public record BacklogEstimate(long documents, long bytes) {
         SortedSet<String> scanned = new TreeSet<>();
         for (String collection : collections) {
             IdLookup lookup = readable.lookupIfLarge(snapshot, collection);
-            if (lookup == null) {
-                scanned.add(collection);
-            } else {
+            long documents = snapshot.source(ReadSettings.SHOWN).count(collection);
+            if (lookup != null) {
                 total = total.plus(byLookup(snapshot, lookup, readable));
+            } else if (SyncThreshold.ESTIMATE_DOCUMENTS.isReachedBy(documents) && !readable.restricts(collection)) {
+                Position start = new Position(new TreeSet<>(List.of(collection)), 0);
+                Sample sizes = sample(snapshot, start, null, SyncThreshold.ESTIMATE_SAMPLES, readable::contains);
+                total = total.plus(sizes.scaledTo(documents));
+            } else {
+                scanned.add(collection);
             }
         }
         return total.plus(byScan(snapshot, new Position(scanned, 0), remote, readable::contains));

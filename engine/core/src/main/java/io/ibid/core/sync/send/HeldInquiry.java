@@ -9,13 +9,12 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
-import io.ibid.core.value.DocumentId;
-import io.ibid.core.value.Value;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * if it changed in that time and no subscription selects it now. Only the peer knows whether it holds a candidate, so
  * it is asked before the lane's next CUT.
  *
- * <p>The peer responds to ASK with a FILTER of all that it holds of the collection. Or it responds with LIST_PLEASE,
- * gets a LIST of the candidates, and returns its HITS. Only hashes cross the wire. One request is pending at a time.
+ * <p>The peer responds to ASK with a FILTER of the copies that the lane's subscriptions select. Or it responds
+ * with LIST_PLEASE, gets a LIST of the candidates, and returns its HITS. Only hashes cross the wire. One request is pending
+ * at a time.
  *
  * <p>A lane collects candidates in <i>pages</i>. After a full page its scan waits for the responses, and then reports a
  * checkpoint that covers them. After an interruption the pages start small and double, so a session of any length
@@ -39,28 +39,37 @@ final class HeldInquiry {
         AWAITING_HITS
     }
 
-    /** A request about candidates of one collection. */
+    /** A request about one collection. It has no documents if the lane wants only the filter. */
     private static final class Request {
         private final SendLane lane;
         private final List<DocumentKey> documents;
         private final String collection;
+        private final List<Long> queries;
         private Phase phase = Phase.AWAITING_FILTER_OR_LIST_PLEASE;
 
-        Request(SendLane lane, List<DocumentKey> documents) {
+        Request(SendLane lane) {
             this.lane = lane;
-            this.documents = documents;
-            this.collection = documents.getFirst().collection();
+            this.collection = lane.candidates().nextCollection();
+            this.documents = lane.candidates().take(collection);
+            this.queries = lane.subscriptions().idsOn(collection);
+        }
+
+        /** Returns false if the lane has got a further subscription, whose copies the response does not cover. */
+        boolean coversLane() {
+            return new TreeSet<>(queries).containsAll(lane.subscriptions().idsOn(collection));
         }
     }
 
     private final SendContext context;
     private final SendUnit unit;
+    private final SendLanes lanes;
     private @Nullable Request pending;
 
     /** Identifies a request to its timeout, which outlasts the response and must not keep the candidates in memory. */
     private long requests;
 
-    HeldInquiry(SendContext context, SendUnit unit) {
+    HeldInquiry(SendContext context, SendUnit unit, SendLanes lanes) {
+        this.lanes = lanes;
         this.context = context;
         this.unit = unit;
     }
@@ -69,7 +78,7 @@ final class HeldInquiry {
         return pending != null;
     }
 
-    /** Asks about the lane's candidates of one collection. No CUT may be unanswered. */
+    /** Asks about the lane's candidates of one collection, or for a filter that it awaits. No CUT may be unanswered. */
     void ask(SendLane lane) {
         if (pending != null) {
             throw new AssertionError(
@@ -78,16 +87,27 @@ final class HeldInquiry {
         if (unit.isAwaitingResponse()) {
             throw new AssertionError("a HELD request would precede the response to a CUT: " + context.session());
         }
-        Request request = new Request(lane, lane.candidates().takeFirstCollection());
+        Request request = new Request(lane);
         if (SyncThreshold.HELD_CANDIDATES.isExceededBy(request.documents.size())) {
             throw new AssertionError(
                     "a HELD request would name " + request.documents.size() + " candidates: " + context.session());
         }
         pending = request;
         lane.candidates().unanswered = request.documents.size();
-        context.session().send(new Message.Held(request.collection, new HeldStep.Ask(request.documents.size())));
+        context.session().send(new Message.Held(request.collection, question(request)));
         long number = ++requests;
         context.startRequestTimeout("HELD", () -> isPending() && requests == number);
+    }
+
+    /** Names the lane's queries if other backfills or the live lane carry further ones, whose copies are their concern. */
+    private HeldStep.Question question(Request request) {
+        int count = request.documents.isEmpty() ? HeldStep.Question.FILTER_ONLY : request.documents.size();
+        boolean namesQueries = context.remote().answersHeldByQuery()
+                && request.lane != lanes.live()
+                && lanes.all().stream()
+                        .anyMatch(other ->
+                                other != request.lane && other.subscriptions().covers(request.collection));
+        return namesQueries ? new HeldStep.AskOfQueries(count, request.queries) : new HeldStep.Ask(count);
     }
 
     /** Handles the response, and queues the candidates that the remote peer may hold. */
@@ -103,15 +123,20 @@ final class HeldInquiry {
             when request.phase == Phase.AWAITING_FILTER_OR_LIST_PLEASE -> {
                 finish(request);
                 enqueueHeld(lane, request.documents, filter);
-                enqueueHeld(lane, candidates.acceptFilter(request.collection, filter), filter);
+                if (request.coversLane()) {
+                    enqueueHeld(lane, candidates.acceptFilter(request.collection, filter), filter);
+                }
             }
             case HeldStep.ListRequest please
             when request.phase == Phase.AWAITING_FILTER_OR_LIST_PLEASE -> {
                 request.phase = Phase.AWAITING_HITS;
                 List<Long> hashes =
                         request.documents.stream().map(candidates::hash).toList();
-                context.session().send(new Message.Held(request.collection, new HeldStep.Listing(hashes)));
+                HeldStep listing = hashes.isEmpty() ? HeldStep.Listing.ofNoCandidates() : new HeldStep.Listing(hashes);
+                context.session().send(new Message.Held(request.collection, listing));
             }
+            case HeldStep.Hits hits
+            when request.phase == Phase.AWAITING_HITS && request.documents.isEmpty() -> finish(request);
             case HeldStep.Hits(List<Integer> indexes)
             when request.phase == Phase.AWAITING_HITS -> {
                 finish(request);
@@ -166,7 +191,7 @@ final class HeldInquiry {
         private final Map<String, HashFilter> filters = new TreeMap<>();
 
         /** The collections of {@link #requestFilter} whose response has not arrived. */
-        private final Set<String> requested = new TreeSet<>();
+        private final SortedSet<String> requested = new TreeSet<>();
 
         /** Allocated on demand, since most sessions have no candidates. */
         private @Nullable ItemHash hasher;
@@ -188,30 +213,19 @@ final class HeldInquiry {
             if (filter != null) {
                 return filter.mayContain(hash(key));
             }
-            keep(key);
-            return false;
-        }
-
-        private void keep(DocumentKey key) {
             if (byCollection
                     .computeIfAbsent(key.collection(), name -> new LinkedHashSet<>())
                     .add(key)) {
                 size++;
                 pageSize++;
             }
+            return false;
         }
 
-        /**
-         * Makes the lane ask the remote peer about the collection at once, unless the filter is known. A request needs
-         * a candidate, so this adds a placeholder if the collection has none. Beside a full page, a placeholder would exceed
-         * the limit of a request. The response need not be a filter.
-         */
+        /** Makes the lane ask about the collection at once, unless the filter is known. The response need not be a filter. */
         void requestFilter(String collection) {
-            if (filters.containsKey(collection) || !requested.add(collection)) {
-                return;
-            }
-            if (!byCollection.containsKey(collection)) {
-                keep(new DocumentKey(collection, DocumentId.of(Value.of(""))));
+            if (!filters.containsKey(collection)) {
+                requested.add(collection);
             }
         }
 
@@ -219,14 +233,15 @@ final class HeldInquiry {
             return !requested.isEmpty();
         }
 
-        /** Returns whether the remote peer has responded that it holds no document of the collection. */
+        /** Returns whether the remote peer has responded that the lane's subscriptions select none of its copies. */
         boolean isNothingHeld(String collection) {
             HashFilter filter = filters.get(collection);
             return filter != null && filter.size() == 0;
         }
 
+        /** Returns whether the lane has nothing to ask, and awaits no filter. */
         boolean isEmpty() {
-            return size == 0;
+            return size == 0 && !awaitsFilter();
         }
 
         /** Returns whether the page is full. The lane's scan pauses until {@link #nextPage}. */
@@ -235,13 +250,13 @@ final class HeldInquiry {
                     || SyncThreshold.FIRST_HELD_CANDIDATES.isReachedBy(pageSize >> doublings);
         }
 
-        /** Returns whether the remote peer has responded about every candidate. */
+        /** Returns whether the remote peer has responded about every candidate, and to every request for a filter. */
         boolean areSettled() {
-            return size == 0 && unanswered == 0;
+            return isEmpty() && unanswered == 0;
         }
 
         private void assertSettled(String event) {
-            if (!areSettled() || awaitsFilter()) {
+            if (!areSettled()) {
                 throw new AssertionError(event + " would pass " + (size + unanswered)
                         + " HELD candidates and the filters of " + requested + ": " + context.session());
             }
@@ -265,18 +280,19 @@ final class HeldInquiry {
             pageSize = 0;
         }
 
-        private List<DocumentKey> takeFirstCollection() {
-            return take(byCollection.firstKey());
+        private String nextCollection() {
+            return requested.isEmpty() ? byCollection.firstKey() : requested.first();
         }
 
         /** Keeps the filter for later candidates. Removes and returns those that were added since the request. */
         private List<DocumentKey> acceptFilter(String collection, HashFilter filter) {
             filters.put(collection, filter);
-            return byCollection.containsKey(collection) ? take(collection) : List.of();
+            return take(collection);
         }
 
         private List<DocumentKey> take(String collection) {
-            List<DocumentKey> taken = List.copyOf(byCollection.remove(collection));
+            Set<DocumentKey> kept = byCollection.remove(collection);
+            List<DocumentKey> taken = kept == null ? List.of() : List.copyOf(kept);
             size -= taken.size();
             return taken;
         }

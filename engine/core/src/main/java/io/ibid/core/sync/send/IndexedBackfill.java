@@ -31,7 +31,7 @@ import org.slf4j.Logger;
  *
  * <p>The list always omits the documents that the remote peer may not read. Of a document that no subscription selects,
  * the peer may hold an older version that was selected. So the list omits those only if the peer has responded to HELD
- * that it holds nothing of the collection. The lane scans the collections that are not listed. Loop only.
+ * that the subscriptions select none of its copies. The lane scans the collections that are not listed. Loop only.
  */
 final class IndexedBackfill {
     private static final Logger log = Logs.of(IndexedBackfill.class);

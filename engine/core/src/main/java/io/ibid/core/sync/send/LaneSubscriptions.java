@@ -267,6 +267,11 @@ final class LaneSubscriptions {
                 .toList();
     }
 
+    /** Returns the ids of the subscriptions that name the collection, ascending. */
+    List<Long> idsOn(String collection) {
+        return naming(collection).stream().map(RemoteSubscription::id).toList();
+    }
+
     /** Returns whether any subscription applies to the collection. */
     boolean covers(String collection) {
         return !on(collection).isEmpty();

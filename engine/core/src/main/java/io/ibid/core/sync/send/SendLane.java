@@ -166,7 +166,9 @@ final class SendLane {
         if (since < commit) {
             seek(since, null);
         }
-        dropShortlist(); // the subscriptions may have changed
+        // The subscriptions may have changed.
+        dropShortlist();
+        candidates.dropFilters();
         skipped = null;
         stream.restartScan(commit == 0 && number() != 0 ? order.choose(subscriptions) : stream.baseline());
         indexed = commit == 0 ? IndexedBackfill.fromStart(context, candidates, stream.baseline()) : null;

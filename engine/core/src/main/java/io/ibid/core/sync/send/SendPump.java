@@ -117,7 +117,7 @@ final class SendPump {
         this.unit = unit;
         this.retained = retained;
         this.departures = new DepartureTracker(context, lanes);
-        this.inquiry = new HeldInquiry(context, unit);
+        this.inquiry = new HeldInquiry(context, unit, lanes);
     }
 
     // ---- scheduling
@@ -403,8 +403,8 @@ final class SendPump {
     private boolean askAboutCandidates(List<SendLane> atHead) {
         for (SendLane lane : lanes.all()) {
             HeldInquiry.Candidates candidates = lane.candidates();
-            if (!candidates.isEmpty()
-                    && (atHead.contains(lane) || lane.endsCandidatePage() || candidates.awaitsFilter())) {
+            if (candidates.awaitsFilter()
+                    || (!candidates.isEmpty() && (atHead.contains(lane) || lane.endsCandidatePage()))) {
                 inquiry.ask(lane);
                 return true;
             }

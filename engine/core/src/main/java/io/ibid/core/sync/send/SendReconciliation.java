@@ -344,17 +344,23 @@ final class SendReconciliation {
     /** Runs off the loop. Returns the wanted documents of which we have changes that the remote peer lacks. */
     private List<Message.NeededDocument> lookUp(Run run, Map<Long, VersionVector> wanted, Published snapshot) {
         List<Message.NeededDocument> missing = new ArrayList<>();
-        run.selection.find(snapshot, context.key().hash(), context.readable(), wanted.keySet(), (record, hash) -> {
-            VersionVector named = Objects.requireNonNull(wanted.get(hash));
-            if (run.horizon.hasExpired(record) && named.size() == 0) {
-                return;
-            }
-            VersionVector theirs = named.equals(RelayPolicy.UNSIGNED_COPY) ? VersionVector.EMPTY : named;
-            // Where the versions differ, the remote peer's may be the newer one.
-            if (!record.vv().isAtMost(theirs)) {
-                missing.add(new Message.NeededDocument(record.key(), theirs));
-            }
-        });
+        run.selection.find(
+                snapshot,
+                context.key().hash(),
+                context.readable(),
+                wanted.keySet(),
+                Selection.SearchScope.COLLECTION,
+                (record, hash) -> {
+                    VersionVector named = Objects.requireNonNull(wanted.get(hash));
+                    if (run.horizon.hasExpired(record) && named.size() == 0) {
+                        return;
+                    }
+                    VersionVector theirs = named.equals(RelayPolicy.UNSIGNED_COPY) ? VersionVector.EMPTY : named;
+                    // Where the versions differ, the remote peer's may be the newer one.
+                    if (!record.vv().isAtMost(theirs)) {
+                        missing.add(new Message.NeededDocument(record.key(), theirs));
+                    }
+                });
         return missing;
     }
 

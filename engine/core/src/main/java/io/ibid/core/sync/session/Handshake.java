@@ -103,6 +103,7 @@ final class Handshake {
 
     private long capabilities() {
         return Message.Hello.MANDATORY
+                | Message.Hello.HELD_BY_QUERY
                 | (offersSets ? Message.Hello.FOLLOWS_SETS : 0)
                 | (link.exchangesCredential() ? Message.Hello.EXCHANGES : 0)
                 | (host.access().supportsSignedVersions(leadsUpstream()) ? Message.Hello.SIGNED_VERSIONS : 0)

@@ -124,15 +124,21 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
         return hint == null ? Value.Struct.EMPTY : hint.fields();
     }
 
-    /**
-     * Passes the permitted documents whose keys have these hashes, each with its hash. It also finds those that the
-     * query does not select, but looks at the selected ones first.
-     */
+    /** Where {@link #find} looks. */
+    public enum SearchScope {
+        /** It may miss the documents that the query does not select. */
+        SELECTED,
+        /** It looks at the selected documents first, and then at all others. */
+        COLLECTION
+    }
+
+    /** Passes the permitted documents whose keys have these hashes, each with its hash. */
     public void find(
             Published published,
             ItemHash hash,
             Permitted permitted,
             Set<Long> hashes,
+            SearchScope scope,
             BiConsumer<Record, Long> action) {
         Set<Long> unseen = new TreeSet<>(hashes);
         Predicate<Record> visitor = record -> {
@@ -147,7 +153,7 @@ public record Selection(List<String> collections, @Nullable SubscriptionQuery qu
                 return;
             }
             DocumentFinder selected = finder(published, collection, permitted);
-            if (selected.scanWhile(visitor) && selected.usesQueries()) {
+            if (selected.scanWhile(visitor) && selected.usesQueries() && scope == SearchScope.COLLECTION) {
                 new DocumentFinder(published, collection, permitted, List.of()).scanWhile(visitor);
             }
         }

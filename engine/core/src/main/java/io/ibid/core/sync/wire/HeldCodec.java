@@ -14,12 +14,17 @@ final class HeldCodec {
     private static final int LIST_REQUEST = 2;
     private static final int LIST = 3;
     private static final int HITS = 4;
+    private static final int ASK_OF_QUERIES = 5;
 
     private HeldCodec() {}
 
     static void write(ByteWriter out, HeldStep step) {
         switch (step) {
             case HeldStep.Ask(int candidates) -> out.u8(ASK).varint(candidates);
+            case HeldStep.AskOfQueries(int candidates, List<Long> queries) -> {
+                out.u8(ASK_OF_QUERIES).varint(candidates).varint(queries.size());
+                queries.forEach(out::varint);
+            }
             case HeldStep.Filter(HashFilter held) -> held.write(out.u8(FILTER));
             case HeldStep.ListRequest request -> out.u8(LIST_REQUEST);
             case HeldStep.Listing(List<Long> hashes) -> {
@@ -40,7 +45,8 @@ final class HeldCodec {
     static HeldStep read(ByteReader in) {
         int kind = in.u8();
         return switch (kind) {
-            case ASK -> new HeldStep.Ask(atLeastOne(in.varint(SyncThreshold.HELD_CANDIDATES.intValue())));
+            case ASK -> new HeldStep.Ask(candidates(in));
+            case ASK_OF_QUERIES -> new HeldStep.AskOfQueries(candidates(in), queries(in));
             case FILTER -> new HeldStep.Filter(HashFilter.read(in));
             case LIST_REQUEST -> new HeldStep.ListRequest();
             case LIST -> new HeldStep.Listing(hashes(in));
@@ -49,11 +55,28 @@ final class HeldCodec {
         };
     }
 
-    private static int atLeastOne(int candidates) {
+    private static int candidates(ByteReader in) {
+        int candidates = in.varint(SyncThreshold.HELD_CANDIDATES.intValue());
         if (candidates == 0) {
             throw new ProtocolException("HELD asks about 0 documents");
         }
         return candidates;
+    }
+
+    private static List<Long> queries(ByteReader in) {
+        int size = in.count(1);
+        if (size > SyncThreshold.SUBSCRIPTIONS.intValue()) {
+            throw new ProtocolException(FaultCode.LIMIT, "HELD about " + size + " queries");
+        }
+        List<Long> queries = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            long id = in.varint();
+            if (id <= (queries.isEmpty() ? Message.Query.EVERYTHING : queries.getLast())) {
+                throw new ProtocolException("HELD about query " + id + " out of order");
+            }
+            queries.add(id);
+        }
+        return queries;
     }
 
     private static List<Long> hashes(ByteReader in) {

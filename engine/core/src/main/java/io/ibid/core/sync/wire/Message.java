@@ -77,6 +77,8 @@ public sealed interface Message {
         public static final long EXCHANGES = 2_097_152;
         /** A device follows the sets of its login by {@link Sets}, and a server lets it. */
         public static final long FOLLOWS_SETS = 4_194_304;
+        /** {@link HeldStep.AskOfQueries} is understood. */
+        public static final long HELD_BY_QUERY = 1_073_741_824;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;

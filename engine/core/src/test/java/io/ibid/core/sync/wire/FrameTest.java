@@ -75,6 +75,13 @@ class FrameTest {
     }
 
     @Test
+    void a_held_request_names_ascending_queries() {
+        Message ask = new Message.Held("cars", new HeldStep.AskOfQueries(1, List.of(2L, 300L)));
+        assertThat(read(greeted(), firstFrame(ask))).containsExactly(ask);
+        assertRefused("query 2 out of order", held(5, 1, 2, 2, 2));
+    }
+
+    @Test
     void a_resume_names_the_commit_of_a_dropped_token() {
         Message resume =
                 new Message.Resume(new StoreId(0, 0), 0, 0, List.of(), Message.NO_TAGS, List.of(), List.of(), 99);
@@ -231,7 +238,7 @@ class FrameTest {
         assertRefused("a list of 10001 items", tooMany.toByteArray());
         assertRefused("HELD asks about 0 documents", held(0, 0));
         assertRefused("malformed HELD", held(0, 10_001));
-        assertRefused("unknown kind 5", held(5));
+        assertRefused("unknown kind 6", held(6));
         assertRefused("malformed HELD: a filter of 50000 hashes in 0 bytes", held(1, 50_000));
         assertRefused("malformed HELD", held(1, 64_001));
         assertRefused("malformed HELD: a filter with a member out of range", held(1, 1, 0xff, 0xff));
