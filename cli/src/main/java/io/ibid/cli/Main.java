@@ -31,6 +31,7 @@ import io.ibid.cli.data.ImportCommand;
 import io.ibid.cli.data.RestoreCommand;
 import io.ibid.cli.data.ShellCommand;
 import io.ibid.cli.demo.DemoCommand;
+import io.ibid.cli.lint.LintCommand;
 import io.ibid.cli.scaffold.NewCommand;
 import io.ibid.cli.schema.SchemaCommand;
 import io.ibid.cli.service.KafkaCommand;
@@ -83,6 +84,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             ExportCommand.class,
             SchemaCommand.class,
             TypesCommand.class,
+            LintCommand.class,
             StatusCommand.class,
             DoctorCommand.class,
             SubscriptionsCommand.class,

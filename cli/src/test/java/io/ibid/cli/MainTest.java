@@ -63,6 +63,7 @@ class MainTest {
                         "keygen",
                         "keys",
                         "limits",
+                        "lint",
                         "new",
                         "package",
                         "peer",

@@ -84,6 +84,15 @@ final class TypesCommandTest {
                         .output());
     }
 
+    /** The Kotlin SDK's {@code GeneratedTypesTest} uses them. */
+    @Test
+    void the_kotlin_classes_are_those_of_their_schema() {
+        assertThat(Path.of("../sdks/kotlin/src/test/kotlin/io/ibid/kotlin/generated/Schema.kt"))
+                .usingCharset(StandardCharsets.UTF_8)
+                .hasContent(Invocation.of("types", SHAPES, "--kotlin", "--package", "io.ibid.kotlin.generated")
+                        .output());
+    }
+
     @Test
     void the_records_compile_for_java_17_and_lose_nothing_in_the_sdk() throws Exception {
         String schema = Files.readString(SHAPES) + wide("widest_record", 124) + wide("wide", 300);

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "types",
         description = {
-            "Generate TypeScript, Java records, Python or JSON Schema from a schema.",
+            "Generate TypeScript, Java records, Kotlin, Python or JSON Schema from a schema.",
             "Each type describes the rows of SELECT * under that schema. Only _id and REQUIRED fields are not optional."
         },
         footerHeading = "%nExamples:%n",
@@ -43,6 +43,9 @@ public final class TypesCommand implements Callable<Integer> {
     @Option(names = "--java", description = "Write a class of records. Its name is that of --out, or else Schema.")
     private boolean isJava;
 
+    @Option(names = "--kotlin", description = "Write a file of @Serializable data classes.")
+    private boolean isKotlin;
+
     @Option(names = "--python", description = "Write a Python module of TypedDicts.")
     private boolean isPython;
 
@@ -52,7 +55,7 @@ public final class TypesCommand implements Callable<Integer> {
     @Option(names = "--collection", paramLabel = "NAME", description = "Only this collection. Repeatable.")
     private List<String> collections = new ArrayList<>();
 
-    @Option(names = "--package", paramLabel = "NAME", description = "With --java: the package of the class.")
+    @Option(names = "--package", paramLabel = "NAME", description = "With --java or --kotlin: the package.")
     private @Nullable String packageName;
 
     @Option(
@@ -79,14 +82,14 @@ public final class TypesCommand implements Callable<Integer> {
     }
 
     private void checkOptions() {
-        if (Collections.frequency(List.of(isTypeScript, isJava, isPython, isJsonSchema), true) != 1) {
-            throw CommandFailure.usage("choose one of --typescript, --java, --python and --json-schema");
+        if (Collections.frequency(List.of(isTypeScript, isJava, isKotlin, isPython, isJsonSchema), true) != 1) {
+            throw CommandFailure.usage("choose one of --typescript, --java, --kotlin, --python and --json-schema");
         }
         if (omitsBigint && !isTypeScript) {
             throw CommandFailure.usage("--no-bigint can only be used with --typescript");
         }
-        if (packageName != null && !isJava) {
-            throw CommandFailure.usage("--package can only be used with --java");
+        if (packageName != null && !isJava && !isKotlin) {
+            throw CommandFailure.usage("--package can only be used with --java or --kotlin");
         }
         if (packageName != null && !JavaNames.isPackage(packageName)) {
             throw CommandFailure.usage("--package: '" + packageName + "' cannot be the name of a Java package");
@@ -96,6 +99,9 @@ public final class TypesCommand implements Callable<Integer> {
     private String generate(Map<String, FieldShape> selected) {
         if (isJava) {
             return new JavaSource(selected, packageName, className()).text();
+        }
+        if (isKotlin) {
+            return new KotlinSource(selected, packageName).text();
         }
         if (isPython) {
             return new PythonSource(selected).text();

@@ -90,7 +90,7 @@ class ArchitectureTest {
             "simulation",
                     ". years intent team failover fault scenario workload oracle kernel machine network population disk contract",
             "cli",
-                    ". checkout service admin data schema types scaffold demo selftest options mesh shell config results client terminal logging");
+                    ". checkout service admin data schema types lint scaffold demo selftest options mesh shell config results client terminal logging");
 
     /**
      * The released API, whose packages name each other's types. They count as one package, above all others of
