@@ -4,6 +4,9 @@ import static io.ibid.core.query.schema.DeclaredSchema.UNDECLARED;
 import static io.ibid.transfer.file.TransferThreshold.IMPORT_BATCH_BYTES;
 import static io.ibid.transfer.file.TransferThreshold.IMPORT_BATCH_DOCUMENTS;
 
+import org.jspecify.annotations.Nullable;
+import io.ibid.transfer.file.TypedDocument;
+import io.ibid.core.store.record.MergeState;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.syntax.Notation;
 import io.ibid.core.value.Json;
@@ -45,6 +48,7 @@ final class BatchWriter implements AutoCloseable {
     private final DatabaseClient client;
     private final InputFile file;
     private final ImportOptions.Conflict conflict;
+    private final RecordIds recordIds;
     private final Map<Target, List<Entry.Document>> batch = new LinkedHashMap<>();
     private final Set<Value> batchIds = new HashSet<>();
     private final Set<String> collections = new HashSet<>();
@@ -54,6 +58,9 @@ final class BatchWriter implements AutoCloseable {
     /** How many of the held attachments precede a document of the current batch. */
     private int heldForBatch;
 
+    /** Null until the first document with a merge state. */
+    private @Nullable Boolean takesMergeStates;
+
     private int batchDocuments;
     private long batchBytes;
     private long processed;
@@ -62,7 +69,8 @@ final class BatchWriter implements AutoCloseable {
 
     private record Target(String collection, String declarations) {}
 
-    BatchWriter(DatabaseClient client, InputFile file, ImportOptions.Conflict conflict) {
+    BatchWriter(DatabaseClient client, InputFile file, ImportOptions.Conflict conflict, RecordIds recordIds) {
+        this.recordIds = recordIds;
         this.client = client;
         this.file = file;
         this.conflict = conflict;
@@ -70,10 +78,20 @@ final class BatchWriter implements AutoCloseable {
 
     void add(Entry entry) {
         switch (entry) {
-            case Entry.Document document -> add(document);
+            case Entry.Document document -> add(document.id().equals(Value.MISSING) ? withId(document) : document);
             case Entry.Index index -> createIndex(index);
             case Entry.Attachment attachment -> add(attachment);
         }
+    }
+
+    private Entry.Document withId(Entry.Document document) {
+        Value id = recordIds.next(document.line());
+        TypedDocument content = document.content();
+        return new Entry.Document(
+                document.line(),
+                document.collection(),
+                new TypedDocument(TypedDocument.withId(content.fields(), id), content.types()),
+                document.bytes());
     }
 
     private void add(Entry.Attachment attachment) {
@@ -104,9 +122,7 @@ final class BatchWriter implements AutoCloseable {
                         new Target(document.collection(), document.content().declarations()),
                         target -> new ArrayList<>())
                 .add(document);
-        if (!document.id().equals(Value.MISSING)) {
-            batchIds.add(document.id());
-        }
+        batchIds.add(document.id());
         batchDocuments++;
         heldForBatch = held.size();
         batchBytes += document.bytes();
@@ -135,9 +151,8 @@ final class BatchWriter implements AutoCloseable {
     private void insert(Target target, List<Entry.Document> documents) {
         String name = Names.quoted(target.collection());
         String into = target.declarations().isEmpty() ? name : "COLLECTION " + name + " " + target.declarations();
-        List<Value> values = documents.stream()
-                .<Value>map(document -> document.content().fields())
-                .toList();
+        List<Value> values =
+                documents.stream().map(document -> inserted(document, name)).toList();
         Value.Struct arguments =
                 Value.Struct.builder().put("documents", new Value.Array(values)).build();
         try (StatementResult result = client.execute(
@@ -150,9 +165,21 @@ final class BatchWriter implements AutoCloseable {
         }
     }
 
+    private Value inserted(Entry.Document document, String collection) {
+        Value.Struct fields = document.content().fields();
+        Value state = document.content().mergeState();
+        if (state.equals(Value.MISSING)) {
+            return fields;
+        }
+        if (takesMergeStates == null) {
+            takesMergeStates = DocumentQuery.knowsMergeStates(client, collection);
+        }
+        return takesMergeStates ? TypedDocument.with(fields, MergeState.FIELD, state) : fields;
+    }
+
     private CommandFailure explain(String problem, List<Entry.Document> documents) {
         for (Entry.Document document : documents) {
-            String id = document.id().equals(Value.MISSING) ? "" : Json.write(document.id());
+            String id = Json.write(document.id());
             if (problem.contains("Identifier conflict on document " + id + ": ")) {
                 return file.failure(
                         document.line(),

@@ -2,6 +2,7 @@ package io.ibid.transfer;
 
 import static io.ibid.core.query.schema.DeclaredSchema.UNDECLARED;
 
+import io.ibid.core.store.record.MergeState;
 import io.ibid.core.value.Value;
 import io.ibid.server.audit.StatementAudit;
 import io.ibid.transfer.client.Cancellation;
@@ -44,13 +45,35 @@ public final class DocumentQuery implements AutoCloseable {
      * @param where blank for all documents
      */
     public DocumentQuery(DatabaseClient client, String collection, String where, Cancellation cancellation) {
+        this(client, collection, where, cancellation, /* readsMergeStates= */ false);
+    }
+
+    DocumentQuery(
+            DatabaseClient client, String collection, String where, Cancellation cancellation, boolean readsMergeStates) {
         this.client = client;
         this.collection = collection;
         this.where = where;
         this.cancellation = cancellation;
         String alias = collection.startsWith(Names.SYSTEM) ? collection.substring(Names.SYSTEM.length()) : collection;
-        this.projection = alias + ".*, field_types(" + alias + ") AS `" + TYPES + "`";
+        this.projection = alias + ".*, field_types(" + alias + ") AS `" + TYPES + "`"
+                + (readsMergeStates ? ", merge_state(" + alias + ") AS `" + MergeState.FIELD + "`" : "");
         this.result = whole();
+    }
+
+    /** Returns false if the server runs a release without {@code merge_state}. */
+    static boolean knowsMergeStates(DatabaseClient client, String collection) {
+        try {
+            client.execute(
+                            "SELECT " + UNDECLARED + "merge_state(c) FROM " + collection + " AS c LIMIT 0",
+                            Value.Struct.EMPTY)
+                    .close();
+            return true;
+        } catch (CommandFailure rejected) {
+            if (String.valueOf(rejected.getMessage()).startsWith("unknown function merge_state")) {
+                return false;
+            }
+            throw rejected;
+        }
     }
 
     /** Returns false if the server runs a release without {@code field_types}. */
@@ -70,7 +93,8 @@ public final class DocumentQuery implements AutoCloseable {
         if (row == null) {
             return null;
         }
-        TypedDocument document = TypedDocument.of(TypedDocument.without(row, TYPES), row.get(TYPES));
+        TypedDocument document = TypedDocument.of(TypedDocument.without(TypedDocument.without(row, TYPES), MergeState.FIELD), row.get(TYPES))
+  .withMergeState(row.get(MergeState.FIELD));
         read++;
         last = document.fields().get("_id");
         return document;

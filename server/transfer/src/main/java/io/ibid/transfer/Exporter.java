@@ -182,7 +182,9 @@ public final class Exporter {
     private void writeDocuments(ArchiveWriter archive, String name) throws IOException {
         Set<AttachmentId> written =
                 new HashSet<>(); // for each collection, because one can be imported without the others
-        try (DocumentQuery query = new DocumentQuery(client, reference(name), where, feedback.cancellation())) {
+        String from = reference(name);
+        boolean hasMergeStates = DocumentQuery.knowsMergeStates(client, from);
+        try (DocumentQuery query = new DocumentQuery(client, from, where, feedback.cancellation(), hasMergeStates)) {
             if (!query.hasTypes()) {
                 throw CommandFailure.failure(
                         "the server is too old to report field types; update it, or export its folder with --data");

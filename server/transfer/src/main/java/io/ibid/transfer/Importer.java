@@ -43,6 +43,9 @@ public final class Importer {
     private final Feedback feedback;
     private final Warnings warnings = new Warnings();
 
+    /** Where a JSON file has its records; empty for the other formats. */
+    private String recordPath = "";
+
     /**
      * Prepares the import of a file.
      *
@@ -77,7 +80,7 @@ public final class Importer {
         long startedNs = System.nanoTime();
         try (InputFile file = InputFile.open(content, isEncrypted, name, options.encoding(), warnings)) {
             EntrySource source = validateFor(database, file);
-            BatchWriter writer = new BatchWriter(database.get(), file, options.conflict());
+            BatchWriter writer = new BatchWriter(database.get(), file, options.conflict(), new RecordIds(file, recordPath));
             try (writer;
                     Progress progress = watch(file, "importing", writer::processed)) {
                 source.read(writer::add);
@@ -198,6 +201,9 @@ public final class Importer {
         EntrySource records = isJson
                 ? new JsonSource(file, collection, options.json(), warnings)
                 : new CsvSource(file, collection, options.csv(), idField == null ? "_id" : idField, warnings);
+        if (records instanceof JsonSource json) {
+            recordPath = json.recordPath();
+        }
         EntrySource source = new DatedSource(records, options.dates(), file, warnings);
         return new TypedSource(
                 idField == null ? source : new IdFromField(source, idField, file, warnings), options, file, warnings);

@@ -3,6 +3,7 @@ package io.ibid.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.csv.CsvOptions;
@@ -193,7 +194,6 @@ class ImportTest {
             f.jsonl ¦ [{'a':1},~{'a':2}]                        ¦ {'a':1} {'a':2} ¦
             f.json  ¦ {'n':89000000000000000123}                ¦ {'n':'89000000000000000123'} ¦ 64 bits
             f.json  ¦ {'n':0.12345678901234567891}              ¦ {'n':0.12345678901234568} ¦ more digits than a float
-            f.json  ¦ {'n':NaN}                                 ¦ {'n':null} ¦ NaN
             f.json  ¦ {'cars':[{'a':1},{'a':2}]}                ¦ {'a':1} {'a':2} ¦
             f.json  ¦ {'queryType':'select','items':[{'a':1}],'warnings':[{'b':1}]} ¦ {'a':1} ¦ without queryType, warnings
             f.json  ¦ {'queryType':'select','items':[]}         ¦ §§ ¦ holds no documents
@@ -236,6 +236,9 @@ class ImportTest {
             f.json  ¦ [{},~true]                       ¦ f.json, line 2: a document must be a JSON object, but here is true
             f.json  ¦ {'a':'\\ud800'}                  ¦ surrogate
                         f.json  ¦ {'columns':['a'],~'data':[[1,2]]} ¦ f.json, line 2: a row must be an array with one value for each
+            f.jsonl ¦ {'n':1}~{'n':[NaN]}              ¦ f.jsonl, line 2: a document cannot hold the number NaN
+            f.json  ¦ {'n':-Infinity}                  ¦ f.json, line 1: a document cannot hold the number -Infinity
+            f.json  ¦ {'n':{'$numberDouble':'NaN'},'a':1} ¦ f.json, line 1: a document cannot hold the number NaN
             f.json  ¦ {'a':1e999}                      ¦ too large for a float
             f.jsonl ¦ {'_id':'a'}~{'_id':1.5}          ¦ f.jsonl, line 2: the _id 1.5 is invalid
             f.jsonl ¦ {'_id':'a'}~{'_id':'b'}~{'_id':'a'} ¦ f.jsonl, line 3: the id 'a' is in line 1 already
@@ -257,6 +260,33 @@ class ImportTest {
                 db.write("f.jsonl", good + "{\"a\":\"" + "x".repeat(5 << 20) + "\"}"),
                 ImportOptions.into(collection),
                 "line 511: the document that begins here takes");
+    }
+
+    @Test
+    void a_second_import_repeats_no_record_that_lacks_an_id() throws IOException {
+        Path file = db.write("f.json", "[{},{},\n{}]");
+        db.importFile(file, ImportOptions.into(collection));
+        db.run("EVICT FROM " + collection + " WHERE true LIMIT 1");
+
+        assertThatThrownBy(() -> db.importFile(file, ImportOptions.into(collection)))
+                .hasMessageContaining("--on-conflict nothing");
+        ImportOptions continuing = new ImportOptions(
+                collection, null, ImportOptions.Conflict.NOTHING, null, CsvOptions.DETECT, JsonOptions.DETECT);
+        assertThat(db.importFile(file, continuing)).contains("imported 1 document", "2 existed already");
+    }
+
+    @Test
+    void equal_records_of_another_file_or_list_are_further_documents() throws IOException {
+        Path file = db.write("f.json", "{\"a\":[{}],\"b\":[{}]}");
+        for (String list : List.of("a", "b")) {
+            db.importFile(
+                    file,
+                    new ImportOptions(
+                            collection, null, ImportOptions.Conflict.FAIL, null, CsvOptions.DETECT, new JsonOptions(list, false)));
+        }
+        db.importFile(db.write("g.json", "[{}]"), ImportOptions.into(collection));
+        db.importFile(db.write("g.json", "[{},{}]"), ImportOptions.into(collection));
+        assertThat(db.run("SELECT * FROM " + collection)).hasSize(5);
     }
 
     @Test

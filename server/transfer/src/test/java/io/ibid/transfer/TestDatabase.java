@@ -127,6 +127,18 @@ final class TestDatabase implements AutoCloseable {
                 Value.Struct.builder().put("d", document).build());
     }
 
+    /** Starts sync, and returns the address at which it listens. */
+    String startSync(String... addresses) {
+        database.sync().start(List.of("127.0.0.1:0"), List.of(addresses));
+        return database.sync().listening().getFirst();
+    }
+
+    void subscribe(String query) {
+        run(
+                "INSERT INTO system:sync_subscriptions DOCUMENTS ({'query': :query})",
+                Value.Struct.builder().put("query", Value.of(query)).build());
+    }
+
     /** The token of a new attachment. */
     Value.Struct attach(byte[] content) {
         try (var held = database.attachments().add(new ByteArrayInputStream(content))) {

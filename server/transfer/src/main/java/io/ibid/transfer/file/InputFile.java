@@ -2,6 +2,9 @@ package io.ibid.transfer.file;
 
 import static io.ibid.transfer.file.TransferThreshold.IMPORT_SAMPLE_BYTES;
 
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import io.ibid.core.value.Sha256;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.encryption.SealedFile;
@@ -168,6 +171,18 @@ public final class InputFile implements AutoCloseable {
      */
     public void onProgress(LongConsumer listener) {
         progress = listener;
+    }
+
+    /** Returns the SHA-256 of the decompressed content. Reports no progress, so it may run during another read. */
+    public byte[] hash() {
+        MessageDigest digest = Sha256.digest();
+        try (InputStream stored = content.read();
+                InputStream in = isGzip ? new GzipMembers(stored, 1 << 16) : stored) {
+            in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+        } catch (IOException unreadable) {
+            throw TextReader.unreadable(name.toString(), unreadable);
+        }
+        return digest.digest();
     }
 
     public FileName name() {

@@ -19,8 +19,27 @@ import java.util.stream.Stream;
  * A document, with the types of its fields that JSON cannot express.
  *
  * @param types the result of the DQL function {@code field_types}
+ * @param mergeState the result of the DQL function {@code merge_state}, or MISSING
  */
-public record TypedDocument(Value.Struct fields, List<TypedPath> types) {
+public record TypedDocument(Value.Struct fields, List<TypedPath> types, Value mergeState) {
+    public TypedDocument(Value.Struct fields, List<TypedPath> types) {
+        this(fields, types, Value.MISSING);
+    }
+
+    /**
+     * Adds the merge state, which JSON has turned into a Base64 string.
+     *
+     * @throws IllegalArgumentException if the string is not Base64
+     */
+    public TypedDocument withMergeState(Value state) {
+        return new TypedDocument(
+                fields,
+                types,
+                state instanceof Value.Text(String base64)
+                        ? new Value.Binary(Base64.getDecoder().decode(base64))
+                        : state);
+    }
+
 
     /** The constants are the names that {@code field_types} uses. */
     public enum Type {
@@ -159,11 +178,15 @@ public record TypedDocument(Value.Struct fields, List<TypedPath> types) {
 
     /** Returns a copy of the fields with this {@code _id}, replacing any existing one. */
     public static Value.Struct withId(Value.Struct fields, Value id) {
+        return with(fields, "_id", id);
+    }
+
+    public static Value.Struct with(Value.Struct fields, String name, Value value) {
         Value.Struct.Builder document = Value.Struct.builder(fields.size() + 1);
         for (int i = 0; i < fields.size(); i++) {
             document.put(fields.name(i), fields.value(i));
         }
-        return document.put("_id", id).build();
+        return document.put(name, value).build();
     }
 
     /** Returns the types in the form that {@link #of} accepts. */

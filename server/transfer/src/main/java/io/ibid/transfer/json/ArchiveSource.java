@@ -158,7 +158,7 @@ public final class ArchiveSource implements EntrySource {
         long line = tokens.line();
         if (entry.get("document") instanceof Value.Struct fields) {
             consumer.accept(new Entry.Document(
-                    line, collection, typed(fields, entry.get("types"), line), tokens.recordBytes()));
+                    line, collection, typed(fields, entry, line), tokens.recordBytes()));
         } else if (entry.get("index") instanceof Value.Text(String name)) {
             consumer.accept(index(entry, collection, name, line));
         } else if (entry.get("attachment") instanceof Value.Text(String id)
@@ -174,9 +174,9 @@ public final class ArchiveSource implements EntrySource {
         }
     }
 
-    private TypedDocument typed(Value.Struct fields, Value types, long line) {
+    private TypedDocument typed(Value.Struct fields, Value.Struct entry, long line) {
         try {
-            return TypedDocument.of(fields, types);
+            return TypedDocument.of(fields, entry.get("types")).withMergeState(entry.get("state"));
         } catch (IllegalArgumentException mismatch) {
             throw damaged(line, mismatch.getMessage());
         }

@@ -62,7 +62,10 @@ public final class ArchiveWriter implements DocumentWriter {
         if (document.types().isEmpty()) {
             line("document", document.fields());
         } else {
-            line("document", document.fields(), "types", document.fieldTypes());
+            String state =
+                    document.mergeState().equals(Value.MISSING) ? "" : "," + member("state", document.mergeState());
+            out.write("{" + member("document", document.fields()) + "," + member("types", document.fieldTypes()) + state
+                    + "}\n");
         }
         documents++;
     }

@@ -43,8 +43,8 @@ final class ExtendedJson {
                     switch (name) {
                         case "$oid", "$date", "$uuid" -> content;
                         case "$numberInt", "$numberLong" -> Value.of(Long.parseLong(text));
-                        case "$numberDouble" -> NOT_FINITE.contains(text) ? content : floatingPoint(text);
-                        case "$numberDecimal" -> NOT_FINITE.contains(text) ? content : decimal(text);
+                        case "$numberDouble" -> floatingPoint(text);
+                        case "$numberDecimal" -> NOT_FINITE.contains(text) ? floatingPoint(text) : decimal(text);
                         default -> null;
                     };
                 case Value.Int(long milliseconds)
@@ -62,7 +62,7 @@ final class ExtendedJson {
 
     private Value floatingPoint(String text) {
         double number = Double.parseDouble(text);
-        if (RoundedNumbers.isRounded(text.strip())) {
+        if (Double.isFinite(number) && RoundedNumbers.isRounded(text.strip())) {
             warnings.add(
                     "rounded number",
                     () -> file.name() + ": " + RoundedNumbers.warning("the number " + Warnings.quote(text)));

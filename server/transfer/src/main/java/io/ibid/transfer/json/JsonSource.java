@@ -44,6 +44,10 @@ public final class JsonSource implements EntrySource {
         return START.matcher(file.sample()).lookingAt();
     }
 
+    public String recordPath() {
+        return path.toString();
+    }
+
     @Override
     public String describe() {
         return path.equals(RecordPath.TOP) ? "JSON" : "JSON, records at " + path;

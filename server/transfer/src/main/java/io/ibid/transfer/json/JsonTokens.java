@@ -20,8 +20,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pass over the tokens of a JSON file. Accepts comments, a comma after the last element, and NaN, which people and
- * Python write.
+ * One pass over the tokens of a JSON file. Accepts comments and a comma after the last element, which people write. It
+ * parses Python's NaN only to name it in an error.
  */
 final class JsonTokens implements AutoCloseable {
     private final InputFile file;
@@ -150,7 +150,11 @@ final class JsonTokens implements AutoCloseable {
         if (object.size() < members) {
             warn("repeated name", "an object has a duplicate key; the last value is used");
         }
-        return object.size() == 1 && object.name(0).startsWith("$") ? wrappers.apply(object) : object;
+        Value plain = object.size() == 1 && object.name(0).startsWith("$") ? wrappers.apply(object) : object;
+        if (plain instanceof Value.Float(double number) && !Double.isFinite(number)) {
+            throw notFinite(String.valueOf(number));
+        }
+        return plain;
     }
 
     private String text(String text) {
@@ -174,8 +178,7 @@ final class JsonTokens implements AutoCloseable {
 
     private Value floatingPoint() throws IOException {
         if (parser.isNaN() && !Character.isDigit(parser.getText().charAt(parser.getTextLength() - 1))) {
-            warn("not a number", parser.getText() + " is not a JSON number, and becomes null");
-            return Value.NULL;
+            throw notFinite(parser.getText());
         }
         double number = parser.getDoubleValue();
         if (!Double.isFinite(number)) {
@@ -185,6 +188,11 @@ final class JsonTokens implements AutoCloseable {
             warn("rounded number", RoundedNumbers.warning("the number " + Warnings.quote(parser.getText())));
         }
         return Value.of(number);
+    }
+
+    private CommandFailure notFinite(String number) {
+        return file.failure(
+                line(), "a document cannot hold the number " + number + "; write null or a string in its place");
     }
 
     private void spend(long bytes) {

@@ -112,6 +112,11 @@ public interface Row {
         return Value.MISSING;
     }
 
+    /** Returns the bytes from which an import restores the counter shares, or MISSING if there is no counter. */
+    default Value mergeState() {
+        return Value.MISSING;
+    }
+
     /**
      * Returns an array of {@code {path, values}} for each field with concurrent values, in the form of
      * {@link #siblings}. Returns MISSING if there are none.

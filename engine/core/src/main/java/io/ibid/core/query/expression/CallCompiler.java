@@ -42,6 +42,9 @@ final class CallCompiler {
         if (call.name().equalsIgnoreCase("field_types")) {
             return ofDocument(call, Row::fieldTypes);
         }
+        if (call.name().equalsIgnoreCase("merge_state")) {
+            return ofDocument(call, Row::mergeState);
+        }
         if (call.name().equalsIgnoreCase("conflicts")) {
             return ofDocument(call, Row::conflicts);
         }

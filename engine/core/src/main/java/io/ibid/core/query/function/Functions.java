@@ -103,7 +103,7 @@ public final class Functions {
     /** Returns the sorted names of the {@link #functions}, and of those that read stored documents or the peer. */
     public static List<String> names() {
         List<String> names = new ArrayList<>(BY_NAME.keySet());
-        names.addAll(List.of("conflicts", "field_types", "removed_edits", "siblings", "unsaved"));
+        names.addAll(List.of("conflicts", "field_types", "merge_state", "removed_edits", "siblings", "unsaved"));
         for (PeerFunction function : PeerFunction.values()) {
             names.add(function.text());
         }

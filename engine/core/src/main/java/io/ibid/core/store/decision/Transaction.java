@@ -1,5 +1,7 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.store.image.PurgeRecords;
+import io.ibid.core.store.record.MergeState;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
@@ -206,6 +208,11 @@ public final class Transaction implements Target {
         if (initial) {
             return seed(collection, document, typing, any -> true);
         }
+        if (typing.restartsCounters() && document.indexOf(MergeState.FIELD) >= 0) {
+            Value.Struct fields = MergeState.fieldsOf(document);
+            DocumentId restored = restore(collection, fields, document.get(MergeState.FIELD));
+            return restored != null ? restored : insert(collection, fields, typing, policy, false);
+        }
         WideValue.check(document, typing, settings);
         Value given = document.get(DocumentRow.ID);
         DocumentId id = idOf(given);
@@ -255,6 +262,26 @@ public final class Transaction implements Target {
             warning.addTo(warnings, Objects.requireNonNull(pending.record(image)));
         }
         return id;
+    }
+
+    /**
+     * Stores an exported document with its own events, as if a remote peer had sent it. Returns null, and writes
+     * nothing, if the store knows the id: an import must then overrule the stored values or the deletion.
+     */
+    private @Nullable DocumentId restore(String collection, Value.Struct fields, Value state) {
+        Pending pending = load(new DocumentKey(collection, idOf(fields.get(DocumentRow.ID))));
+        if (pending.record(image) != null
+                || pending.stub().copy() != null
+                || new PurgeRecords(image).contains(image.collection(collection), pending.key.id())) {
+            return null;
+        }
+        Document document = MergeState.restore(state, pending.key, fields);
+        if (document == null || (Long.compareUnsigned(document.vv().maxHlc(), tick()) > 0 && !head.adopt(document.vv().maxHlc()))) {
+            return null;
+        }
+        note(pending);
+        written(pending, document, "Insert");
+        return pending.key.id();
     }
 
     /** @param expectsOthers whether other peers may insert the same id, whose counts a restart would discard */

@@ -196,6 +196,11 @@ public class DocumentRow implements Row {
     }
 
     @Override
+    public Value mergeState() {
+        return MergeState.of(record);
+    }
+
+    @Override
     public Value conflicts() {
         return ConflictList.of(record);
     }

@@ -135,6 +135,11 @@ final class PlainRow implements Row {
     }
 
     @Override
+    public Value mergeState() {
+        return built().mergeState();
+    }
+
+    @Override
     public Value conflicts() {
         return built().conflicts();
     }

@@ -22,8 +22,8 @@ export const FUNCTIONS = words(`
   array_put array_range array_remove array_replace array_reverse array_sort array_sum array_union array_update base64_decode byte_length ceil
   char_length character_length clock coalesce concat conflicts contains date_add date_cast date_diff date_format date_part date_range date_sub
   date_trunc decode deserialize_json duration_cast duration_format ends_with field_types floor greatest ifmissing ifmissingornull ifnull is_boolean
-  is_number is_string ismissing ismissingornull isnull joinstr json_type least lower lpad ltrim match may_write missingif nullif nvl object_concat
-  object_keys object_length object_put object_remove object_rename object_set object_size object_unset object_values pi plain_query pos power rank
-  regexp_like removed_edits repeat replace request_info reverse round round_even rpad rtrim serialize_json siblings sign split sqrt starts_with
-  subscribed substr title trim trunc type tz_offset unsaved upper
+  is_number is_string ismissing ismissingornull isnull joinstr json_type least lower lpad ltrim match may_write merge_state missingif nullif nvl
+  object_concat object_keys object_length object_put object_remove object_rename object_set object_size object_unset object_values pi plain_query
+  pos power rank regexp_like removed_edits repeat replace request_info reverse round round_even rpad rtrim serialize_json siblings sign split
+  sqrt starts_with subscribed substr title trim trunc type tz_offset unsaved upper
 `);
