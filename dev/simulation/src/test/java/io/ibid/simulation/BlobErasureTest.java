@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A server erases the blobs that no document refers to, and no others. */
 class BlobErasureTest {
     private static final long MINUTE_MS = 60_000;
+    private static final long DAY_MS = 24 * 60 * MINUTE_MS;
     private static final long GRACE_MS = 120 * MINUTE_MS;
 
     /** A period begins with one search and ends with another. */
@@ -105,6 +106,42 @@ class BlobErasureTest {
         try (Snapshot snapshot = server.disk().snapshot()) {
             assertThat(Check.run(snapshot)).isEmpty();
         }
+    }
+
+    @Test
+    void a_blob_outlasts_its_period_until_an_absent_device_has_synced() {
+        setGrace();
+        SimulatedPeer device = subscriber();
+        Blob photo = deleteWhileAbsent(device);
+        fixture.lab.run(2 * GRACE_MS);
+        assertThat(has(photo)).isTrue();
+
+        fixture.lab.start(device, List.of(), ALL_PHOTOS);
+        fixture.connect(device, server);
+        fixture.lab.run(2 * TWO_SEARCHES_MS);
+        assertThat(has(photo)).isFalse();
+    }
+
+    @Test
+    void a_blob_waits_two_years_for_a_device_that_has_expired() {
+        Blob photo = deleteWhileAbsent(subscriber());
+        fixture.lab.run(40 * DAY_MS);
+        server.die(true);
+        fixture.startServer(server, true);
+        fixture.lab.run(40 * DAY_MS);
+        assertThat(has(photo)).isTrue();
+
+        fixture.lab.run(660 * DAY_MS);
+        assertThat(has(photo)).isFalse();
+    }
+
+    private Blob deleteWhileAbsent(SimulatedPeer device) {
+        Blob photo = fixture.photos.share(server, bytes(100));
+        fixture.lab.run(5_000);
+        device.die(true);
+        fixture.lab.run(5 * MINUTE_MS);
+        delete("p");
+        return photo;
     }
 
     @Test

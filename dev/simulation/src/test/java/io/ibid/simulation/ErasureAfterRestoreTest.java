@@ -235,6 +235,7 @@ class ErasureAfterRestoreTest {
 
     @Test
     void only_a_server_records_an_evicted_version_and_purges_it_in_the_end() {
+        database(shop.server).parameters().set("evicted_version_retention_days", Value.of(730));
         shop.finishAndEvict("2");
         evictOnServer("2");
         shop.disconnect();

@@ -204,8 +204,23 @@ class StalePeerTest extends SessionFixture {
     }
 
     @Test
+    void a_device_that_returns_after_three_years_brings_no_deleted_document_back() {
+        leaveForFortyDays(false);
+        SimulatedPeer other = lab.peer(false); // its clock confirms the server's
+        lab.run(3 * 365 * DAY_MS);
+        lab.start(other, List.of(server), CARS);
+        lab.run(2 * DAY_MS);
+        lab.start(device, List.of(server), CARS);
+        lab.run(10_000);
+
+        assertThat(Lab.field(server, "cars", "deleted", "color")).isEqualTo("nothing");
+        assertThat(Lab.field(server, "cars", "own", "color")).isEqualTo("green");
+    }
+
+    @Test
     void a_purge_record_expires() {
         leaveForFortyDays(false);
+        set(server, "purge_record_retention_days", Value.of(730));
         assertThat(purgeRecords(server)).isEqualTo(1);
 
         lab.run(730 * DAY_MS);

@@ -75,23 +75,21 @@ class CellTest {
     }
 
     @Test
-    void a_cell_warns_when_it_starts_without_its_scope_or_its_centre() throws IOException {
+    void a_cell_keeps_its_collections_when_it_starts_without_its_scope_or_its_centre() throws IOException {
         CellPeer centre = rig.centre();
-        try (CellPeer cell = rig.server("north", KEEP_ORDERS, GUARDED)) {
+        try (CellPeer cell = rig.server("north", KEEP_ORDERS, TRUSTED)) {
             cell.sell("a", 0, 3);
             cell.awaitDelivery();
         }
-        try (CellPeer cell = rig.server("north", "{}", GUARDED)) {
-            cell.awaitCount("system:sync_degradations", 3);
-            assertThat(status(cell.url())).contains("warning: these collections leave the cell for its centre: orders");
-            assertThat(doctor(cell.url()))
-                    .contains("cell_leak", "no longer has the scope")
-                    .endsWith("exit 1");
+        try (CellPeer cell = rig.server("north", "{}", TRUSTED)) {
+            cell.sell("a", 3, 1);
+            cell.awaitDelivery();
+            assertThat(status(cell.url())).contains("It keeps: orders").doesNotContain("warning");
         }
         try (CellPeer cell = rig.server("north", KEEP_ORDERS, null)) {
             assertThat(doctor(cell.url())).contains("no_centre");
         }
-        CellPeer cell = rig.server("north", KEEP_ORDERS, GUARDED);
+        CellPeer cell = rig.server("north", KEEP_ORDERS, TRUSTED);
         cell.awaitDelivery();
         cell.awaitCount("system:sync_diagnosis", 0);
         centre.awaitCount("system:sync_diagnosis", 0);
@@ -110,15 +108,18 @@ class CellTest {
                     .endsWith("exit 0");
             cell.run("ALTER SYSTEM SET user_collection_sync_scopes = " + KEEP_ORDERS);
             assertThat(doctor(cell.url())).contains("\"totals\" leaves this cell");
+            assertThat(status(cell.url())).contains("warning: these collections leave the cell for its centre: totals");
             cell.sell("a", 0, 3);
             cell.run("ALTER SYSTEM SET user_collection_sync_scopes = {'totals': 'AllPeers'}");
+            cell.run("INSERT INTO totals DOCUMENTS ({'_id': 2})");
+            centre.awaitCount("totals", 2);
+            assertThat(centre.select("orders")).isEmpty();
+            cell.run("ALTER SYSTEM SET user_collection_sync_scopes = {'totals': 'AllPeers', 'orders': 'AllPeers'}");
             centre.awaitCount("orders", 3);
             cell.awaitDelivery();
         }
         try (CellPeer cell = rig.server("north", "{}", TRUSTED)) {
-            assertThat(doctor(cell.url()))
-                    .contains("\"orders\" leaves this cell")
-                    .doesNotContain("\"totals\"");
+            assertThat(doctor(cell.url())).doesNotContain("leaves this cell");
             cell.run(
                     "ALTER SYSTEM SET user_collection_sync_scopes = {'totals': 'AllPeers', 'orders': 'SmallPeersOnly'}");
         }

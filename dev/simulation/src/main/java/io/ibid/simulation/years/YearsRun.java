@@ -103,6 +103,9 @@ public final class YearsRun {
         server.peer().logIn(Grant.SERVER);
         Database database = server.peer().start(List.of(), List.of()).database();
         database.listen(database.attachments().fetchAutomatically());
+        // The default of a server outlasts the run, and would leave the expiry of these records unchecked.
+        List.of("purge_record_retention_days", "evicted_version_retention_days")
+                .forEach(retention -> database.parameters().set(retention, Value.of(730)));
         database.presence().introduce(new PeerDescription("server", "Linux", "1.0.0", PeerDescription.NO_METADATA));
         database.indexing().resume();
         List<IndexShape.Key> keys = List.of(new IndexShape.Key(Path.of("_id", "shop"), false));

@@ -113,8 +113,8 @@ public final class Attachments implements SideChannel {
     }
 
     /** Starts the garbage collection, which deletes the blobs that were not needed for the grace period. */
-    public void collect(LongSupplier graceMs) {
-        collector.start(graceMs);
+    public void collect(LongSupplier graceMs, Supplier<UnreferencedBlobs.Awaited> awaited) {
+        collector.start(graceMs, awaited);
         if (!isServer) {
             delivery.auditFolder();
         }

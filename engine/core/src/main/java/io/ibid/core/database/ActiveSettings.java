@@ -1,5 +1,6 @@
 package io.ibid.core.database;
 
+import java.util.function.UnaryOperator;
 import io.ibid.core.live.LiveQueries;
 import io.ibid.core.mesh.ChooserSettings;
 import io.ibid.core.mesh.ConnectionChooser;
@@ -40,6 +41,9 @@ final class ActiveSettings {
     /** The schema that observers have been notified of. Loop only. */
     private DeclaredSchema observedSchema;
 
+    /** Turns the configured scopes into those that apply. Loop only. */
+    private UnaryOperator<SyncScopes> scopeRule = configured -> configured;
+
     ActiveSettings(
             Parameters parameters,
             SyncEngine sync,
@@ -77,10 +81,15 @@ final class ActiveSettings {
         return settings;
     }
 
+    void setScopeRule(UnaryOperator<SyncScopes> rule) {
+        scopeRule = rule;
+        apply();
+    }
+
     /** Passes the present parameters to the parts that keep a copy. Loop only. */
     void apply() {
         ParameterValues values = parameters.current();
-        SyncScopes scopes = values.get(Catalogue.USER_COLLECTION_SYNC_SCOPES);
+        SyncScopes scopes = scopeRule.apply(values.get(Catalogue.USER_COLLECTION_SYNC_SCOPES));
         sync.restrictTo(scopes);
         if (!scopes.equals(observedScopes)) {
             observedScopes = scopes;

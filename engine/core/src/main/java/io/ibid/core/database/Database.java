@@ -1,5 +1,7 @@
 package io.ibid.core.database;
 
+import io.ibid.core.settings.SyncScopes;
+import java.util.function.UnaryOperator;
 import io.ibid.core.attachment.Attachments;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Revocation;
@@ -219,9 +221,10 @@ public final class Database {
         this.settings = new ActiveSettings(parameters, sync, presence, chooser, revocations, liveQueries);
         this.smallPeerInfo = new SmallPeerInfo(this, presence, env);
         settings.apply();
-        new Housekeeping(this, env.timers(), config).start();
+        AbsentPeers absentPeers = new AbsentPeers(this);
+        new Housekeeping(this, env.timers(), config, absentPeers).start();
         attachments.collect(
-                () -> TimeUnit.SECONDS.toMillis(parameters.current().get(Catalogue.ATTACHMENT_GRACE_SECONDS)));
+                () -> TimeUnit.SECONDS.toMillis(parameters.current().get(Catalogue.ATTACHMENT_GRACE_SECONDS)), absentPeers::beginSearch);
         this.logins = new LoginChanges(this, env, config, trimming);
         try (Published opened = store.published()) {
             this.rights = new OwnRights(
@@ -315,6 +318,12 @@ public final class Database {
     /** See {@link io.ibid.core.env.LoopGuard#assertOnLoop}. */
     public void assertOnLoop() {
         timers.assertOnLoop();
+    }
+
+    /** Sets how the scopes that apply follow from the configured ones. Loop only. */
+    public void setScopeRule(UnaryOperator<SyncScopes> rule) {
+        assertOnLoop();
+        settings.setScopeRule(rule);
     }
 
     /** Applies the parameters that ALTER SYSTEM has changed. Loop only. */

@@ -34,12 +34,14 @@ final class Housekeeping {
     private final CoalescingTimer firstRun;
     private final CoalescingTimer nextRun;
     private final DatabaseConfig config;
+    private final AbsentPeers absentPeers;
     private boolean isPurging;
 
     /** Whether a server has acknowledged a commit to this process. Until then, a device that has a server purges no tombstone. */
     private boolean hasReachedServer;
 
-    Housekeeping(Database database, Timers timers, DatabaseConfig config) {
+    Housekeeping(Database database, Timers timers, DatabaseConfig config, AbsentPeers absentPeers) {
+        this.absentPeers = absentPeers;
         this.database = database;
         this.firstRun = new CoalescingTimer(timers, () -> {
             StoreThreshold.FIRST_PURGE_MS.expired();
@@ -94,8 +96,12 @@ final class Housekeeping {
             return;
         }
         long retentionMs = values.get(Catalogue.PEER_STATE_RETENTION_DAYS) * DAY_MS;
+        int peersBefore = database.sync().peers().all().size();
         database.sync().expirePeers(retentionMs);
         if (config.sync().isServer()) {
+            if (database.sync().peers().all().size() < peersBefore) {
+                absentPeers.onPeersExpired();
+            }
             step(new ReportExpiry(
                     knownPeers(),
                     retentionMs,

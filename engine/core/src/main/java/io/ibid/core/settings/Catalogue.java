@@ -79,9 +79,9 @@ public final class Catalogue {
     public static final Parameter<Long> TOMBSTONE_REAP_BATCH_SIZE =
             added("tombstone_reap_batch_size", new Whole(1, 1_000_000), Value.of(10_000), AT_ONCE);
     public static final Parameter<Long> PURGE_RECORD_RETENTION_DAYS =
-            added("purge_record_retention_days", new Whole(1, 36_500), Value.of(730), AT_ONCE);
+            added(new Parameter<>("purge_record_retention_days", new Whole(1, 36_500), Value.of(730), Value.of(36_500), AT_ONCE));
     public static final Parameter<Long> EVICTED_VERSION_RETENTION_DAYS =
-            added("evicted_version_retention_days", new Whole(1, 36_500), Value.of(730), AT_ONCE);
+            added("evicted_version_retention_days", new Whole(1, 36_500), Value.of(36_500), AT_ONCE);
     public static final Parameter<Long> PEER_STATE_RETENTION_DAYS =
             added("peer_state_retention_days", new Whole(1, 36_500), Value.of(30), AT_ONCE);
 

@@ -424,6 +424,11 @@ public final class SyncEngine {
         host.deliveries().expire(retentionMs);
     }
 
+    /** Brings {@link PeerProgress#lastSeenMs} up to date for the connected peers. */
+    public void markPeersSeen() {
+        sessions.markPeersSeen();
+    }
+
     /**
      * Expires a remote peer now, if it is known. Returns false and does nothing while it has a session, or a unit of it
      * is being applied.

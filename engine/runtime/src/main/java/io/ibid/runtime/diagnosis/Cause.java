@@ -75,7 +75,7 @@ public enum Cause {
     CELL_LEAK(
             "Give the collection the scope SmallPeersOnly in user_collection_sync_scopes, on every server of the cell. Then remove its copies at the centre with EVICT, not DELETE. If it should reach the centre, give it the scope AllPeers."),
     NO_CENTRE(
-            "Start every server of the cell with --connect and --subscribe. If it is no longer a cell, remove its SmallPeersOnly scopes."),
+            "Start every server of the cell with --connect and --subscribe. If it is no longer a cell, replace its SmallPeersOnly scopes by AllPeers."),
     PERMISSION_DENIED("Grant the permission at the identity provider, and let the device log in again."),
     SET_FAILING(
             "Correct the set's query at the login provider, and let the user log in again. If the store is damaged, repair that."),

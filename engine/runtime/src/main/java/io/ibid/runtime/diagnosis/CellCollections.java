@@ -1,5 +1,8 @@
 package io.ibid.runtime.diagnosis;
 
+import io.ibid.core.settings.SyncScopes;
+import java.util.TreeMap;
+import java.util.SortedMap;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Logs;
 import io.ibid.core.settings.SyncScope;
@@ -7,7 +10,6 @@ import io.ibid.core.store.LocalState;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.value.Value;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
@@ -16,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A cell's own collections: those whose last named scope on a regional server was SmallPeersOnly. They are stored, so that
- * a server notices when it starts or takes over without that scope.
+ * A cell's own collections: those that have had the scope SmallPeersOnly on a regional server, and since then no scope that
+ * admits servers. They are stored, so that a server withholds them when it starts or takes over without that scope.
  */
 final class CellCollections {
     private static final Logger log = Logs.of(CellCollections.class);
@@ -42,9 +44,10 @@ final class CellCollections {
         return known != null ? known : Objects.requireNonNullElse(stored(), new TreeSet<>());
     }
 
-    /** Follows the present scopes of a regional server. Loop only. */
-    void update(Map<String, SyncScope> scopes) {
+    /** Follows the configured scopes of a regional server, and adds those that its own collections lack. Loop only. */
+    SyncScopes update(SyncScopes configured) {
         database.assertOnLoop();
+        SortedMap<String, SyncScope> scopes = new TreeMap<>(configured.byCollection());
         SortedSet<String> former = present;
         if (former == null) {
             former = stored();
@@ -54,7 +57,7 @@ final class CellCollections {
         scopes.forEach((collection, scope) -> {
             if (scope == SyncScope.SMALL_PEERS_ONLY) {
                 next.add(collection);
-            } else {
+            } else if (scope.admits(true)) {
                 next.remove(collection);
             }
         });
@@ -62,6 +65,8 @@ final class CellCollections {
         if (!isSaved || !next.equals(former)) {
             save(next);
         }
+        next.forEach(collection -> scopes.putIfAbsent(collection, SyncScope.SMALL_PEERS_ONLY));
+        return new SyncScopes(scopes);
     }
 
     private Set<String> withheldByEarlierRelease() {
@@ -86,7 +91,7 @@ final class CellCollections {
             if (failure != null) {
                 isSaved = false;
                 log.warn(
-                        "Cannot store which collections this server keeps from its upstream, so its next start may not notice a missing scope: {}",
+                        "Cannot store which collections this server keeps from its upstream, so its next start needs their scopes: {}",
                         failure.getMessage());
             }
         });

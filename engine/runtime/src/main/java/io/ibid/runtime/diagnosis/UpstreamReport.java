@@ -2,7 +2,6 @@ package io.ibid.runtime.diagnosis;
 
 import io.ibid.core.database.Database;
 import io.ibid.core.env.ConnectionFailure;
-import io.ibid.core.env.Logs;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
@@ -19,15 +18,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * {@code system:upstream}: a regional server's links to its upstream, and the collections that cross them. It also has the
- * findings about a cell. Any thread but the loop's, except for {@link #onSettingsChanged}.
+ * findings about a cell. Any thread but the loop's, except for {@link #onRegional}.
  */
 public final class UpstreamReport implements SystemCollection {
-    private static final Logger log = Logs.of(UpstreamReport.class);
-
     private final Database database;
     private final Supplier<@Nullable SyncFacts> sync;
     private final CellCollections own;
@@ -40,19 +36,10 @@ public final class UpstreamReport implements SystemCollection {
         this.own = new CellCollections(database);
     }
 
-    /** Called when the server has become regional, or its scopes may have changed. Loop only. */
-    public void onSettingsChanged() {
-        database.assertOnLoop();
-        isRegional = database.sync().access().isRegional();
-        if (isRegional) {
-            Map<String, SyncScope> scopes = database.sync().access().scopes().byCollection();
-            own.update(scopes);
-            for (String collection : own.names()) {
-                if (!scopes.containsKey(collection)) {
-                    log.warn("{} {}", leak(collection, UpstreamFlow.SCOPE_LOST).message(), Cause.CELL_LEAK.remedy());
-                }
-            }
-        }
+    /** Called when the server has become regional, before it syncs. Loop only. */
+    public void onRegional() {
+        isRegional = true;
+        database.setScopeRule(own::update);
     }
 
     @Override
@@ -96,16 +83,13 @@ public final class UpstreamReport implements SystemCollection {
         }
         return flows(facts).entrySet().stream()
                 .filter(each -> each.getValue().isLeak())
-                .map(each -> leak(each.getKey(), each.getValue()))
+                .map(each -> leak(each.getKey()))
                 .toList();
     }
 
-    private static Finding leak(String collection, UpstreamFlow flow) {
-        String reason = flow == UpstreamFlow.SCOPE_LOST
-                ? "it no longer has the scope SmallPeersOnly"
-                : "it has no sync scope, although the cell does not subscribe to it";
-        String message = "The collection " + Sentences.quoted(collection) + " leaves this cell for its centre, because "
-                + reason + ".";
+    private static Finding leak(String collection) {
+        String message = "The collection " + Sentences.quoted(collection)
+                + " leaves this cell for its centre, because it has no sync scope, although the cell does not subscribe to it.";
         return new Finding(Cause.CELL_LEAK, message).withCollection(collection);
     }
 
@@ -120,7 +104,7 @@ public final class UpstreamReport implements SystemCollection {
         }
         SortedMap<String, UpstreamFlow> flows = new TreeMap<>();
         names.forEach(
-                name -> flows.put(name, UpstreamFlow.of(name, scopes.get(name), subscribed.contains(name), ownNames)));
+                name -> flows.put(name, UpstreamFlow.of(scopes.get(name), subscribed.contains(name), !ownNames.isEmpty())));
         return flows;
     }
 

@@ -72,6 +72,7 @@ public final class Collector {
 
     private final boolean isServer;
     private LongSupplier graceMs = () -> Long.MAX_VALUE;
+    private Supplier<UnreferencedBlobs.Awaited> awaited = () -> (commit, grace) -> true;
     private long scheduledForGraceMs;
     private final CoalescingTimer nextSearch;
 
@@ -101,7 +102,8 @@ public final class Collector {
     }
 
     /** Starts the periodic search. */
-    public void start(LongSupplier setting) {
+    public void start(LongSupplier setting, Supplier<UnreferencedBlobs.Awaited> byAbsentPeers) {
+        awaited = byAbsentPeers;
         graceMs = setting;
         searchSoon();
     }
@@ -128,7 +130,7 @@ public final class Collector {
         } else if (!isExpiring && !inventory.table.heads(null, 1).isEmpty()) {
             search();
             isExpiring = true;
-            unreferenced.expire(graceMs.getAsLong(), () -> isExpiring = false);
+            unreferenced.expire(graceMs.getAsLong(), awaited.get(), () -> isExpiring = false);
         }
     }
 

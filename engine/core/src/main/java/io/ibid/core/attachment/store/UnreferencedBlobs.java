@@ -47,6 +47,13 @@ public final class UnreferencedBlobs {
     /** @param sinceMs when the grace period began; 0 if it has not */
     public record Listed(AttachmentId id, long length, long sinceMs) {}
 
+    /** Tells whether an absent peer may still refer to a blob, which then outlasts its grace period. */
+    @FunctionalInterface
+    public interface Awaited {
+        /** @param commit the store's last commit when it got the blob */
+        boolean test(long commit, Grace grace);
+    }
+
     UnreferencedBlobs(Inventory inventory, Supplier<Published> published, Writer writer, Collector collector) {
         this.inventory = inventory;
         this.published = published;
@@ -149,13 +156,15 @@ public final class UnreferencedBlobs {
      * Starts the grace period of the complete blobs that have lost their references, and erases those whose period is
      * over.
      */
-    void expire(long graceMs, Runnable done) {
+    void expire(long graceMs, Awaited awaited, Runnable done) {
         long nowMs = wallMs();
         Predicate<Grace> isOver =
                 grace -> grace.unreferencedSinceMs() != 0 && nowMs - grace.unreferencedSinceMs() >= graceMs;
         Predicate<Candidate> needsAction = blob -> {
             Grace grace = inventory.table.grace(blob.id());
-            return blob.head().isWhole() && (isOutdated(grace, blob.isReferenced()) || isOver.test(grace));
+            return blob.head().isWhole()
+                    && (isOutdated(grace, blob.isReferenced())
+                            || (isOver.test(grace) && !awaited.test(inventory.table.commit(blob.id()), grace)));
         };
         new Pass(needsAction, (page, next) -> expire(page, isOver, next), outcome -> {
                     report(outcome);

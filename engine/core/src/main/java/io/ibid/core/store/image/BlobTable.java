@@ -132,6 +132,15 @@ public final class BlobTable {
         return value(Keys.attachment(Keys.BLOB_PRESENT, id));
     }
 
+    /** Returns the store's last commit when it wrote the blob's header, or 0 if there is none. */
+    public long commit(AttachmentId id) {
+        byte[] key = Keys.attachment(Keys.BLOB_HEAD, id);
+        try (Snapshot snapshot = storage.snapshot()) {
+            byte[] value = snapshot.get(key);
+            return value == null ? 0 : Corruption.read(key, () -> new ByteReader(value).varint());
+        }
+    }
+
     public Grace grace(AttachmentId id) {
         try (Snapshot snapshot = storage.snapshot()) {
             return Grace.of(snapshot, id);

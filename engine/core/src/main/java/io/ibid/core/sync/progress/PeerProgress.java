@@ -435,6 +435,10 @@ public final class PeerProgress {
         return isServer;
     }
 
+    public long lastSeenMs() {
+        return lastSeenMs;
+    }
+
     public long lastReceivedMs() {
         return lastReceivedMs;
     }

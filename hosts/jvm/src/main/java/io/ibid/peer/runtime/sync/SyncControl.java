@@ -174,7 +174,7 @@ public final class SyncControl implements SyncState {
      */
     public void actAsRegionalServer() {
         onLoop(database.sync()::actAsRegionalServer);
-        onLoop(upstream::onSettingsChanged);
+        onLoop(upstream::onRegional);
     }
 
     public UpstreamReport upstream() {
@@ -515,10 +515,7 @@ public final class SyncControl implements SyncState {
 
     /** Applies changed system parameters to the sessions before it returns. */
     public void parametersChanged() {
-        onLoop(() -> {
-            database.parametersChanged();
-            upstream.onSettingsChanged();
-        });
+        onLoop(database::parametersChanged);
         lan.reconcile();
         radios.values().forEach(RadioTransport::reconcile);
     }
