@@ -8,7 +8,7 @@ set -euo pipefail
 api=$1
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 work=$root/.ibid/android
-APP=com.example.tasks API_KEY=the-operator-key-of-the-tests TOKEN=open-sesame EMULATOR_PORT=5580 TIMEOUT_SECONDS=600
+APP=com.example.tasks API_KEY=the-operator-key-of-the-tests TOKEN=PASTE_TOKEN EMULATOR_PORT=5580 TIMEOUT_SECONDS=600
 export PATH=${ANDROID_HOME:?must name the Android SDK}/cmdline-tools/latest/bin:$ANDROID_HOME/platform-tools:$ANDROID_HOME/emulator:$PATH
 export ANDROID_AVD_HOME=$work/avd ANDROID_SERIAL=emulator-$EMULATOR_PORT
 

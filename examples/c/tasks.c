@@ -179,7 +179,7 @@ static void *receive(void *token) {
 /* ---- starting */
 
 static options parse(int count, char **words) {
-    options chosen = {.data = "./tasks", .token = "open-sesame"};
+    options chosen = {.data = "./tasks", .token = "PASTE_TOKEN"};
     const char *names[] = {"--data", "--shared-key", "--listen", "--connect", "--server", "--token"};
     const char **values[] = {&chosen.data,    &chosen.shared_key, &chosen.listen,
                              &chosen.connect, &chosen.server,     &chosen.token};

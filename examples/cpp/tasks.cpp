@@ -21,7 +21,7 @@ Options parse_options(int count, char **words) {
         throw std::invalid_argument(
             "Options: --data FOLDER, --shared-key FILE, --listen PORT, --connect PORT, --server URL, --token TOKEN");
     }
-    Options options = {{"--data", "./tasks"}, {"--token", "open-sesame"}};
+    Options options = {{"--data", "./tasks"}, {"--token", "PASTE_TOKEN"}};
     for (int i = 1; i < count; i += 2) {
         options[words[i]] = words[i + 1];
     }

@@ -46,7 +46,7 @@ internal sealed class TaskList(DittoStore store)
             ["--listen"] = null,
             ["--connect"] = null,
             ["--server"] = null,
-            ["--token"] = "open-sesame",
+            ["--token"] = "PASTE_TOKEN",
         };
         foreach (string[] pair in arguments.Chunk(2))
         {

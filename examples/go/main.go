@@ -27,7 +27,7 @@ var (
 	listen  = flag.Int("listen", 0, "a `port` for other terminals on this machine")
 	connect = flag.Int("connect", 0, "the `port` of another terminal on this machine")
 	server  = flag.String("server", "", "the `URL` of a server")
-	token   = flag.String("token", "open-sesame", "the server's development `token`")
+	token   = flag.String("token", "PASTE_TOKEN", "the server's development `token`")
 )
 
 type task struct {

@@ -10,7 +10,7 @@ from ibid import AuthenticationError, AuthenticationProvider, Ditto, DittoConfig
 
 SERVER = os.environ.get("TASKS_SERVER", "http://127.0.0.1:4080")
 PROVIDER = os.environ.get("TASKS_PROVIDER", AuthenticationProvider.DEVELOPMENT)
-TOKEN = os.environ.get("TASKS_TOKEN", "open-sesame")
+TOKEN = os.environ.get("TASKS_TOKEN", "PASTE_TOKEN")
 
 APP_FOLDER = Path(__file__).parent
 SCHEMA = (APP_FOLDER / "schema.dql").read_text(encoding="utf-8-sig")

@@ -8,10 +8,10 @@ http: 127.0.0.1:4080
 # The apps sync through the HTTP port, so any free port will do for other peers.
 peer: 127.0.0.1:0
 
-# The console is at http://127.0.0.1:4080/#key=my-first-api-key
-api-key: my-first-api-key
+# The console is at http://127.0.0.1:4080/#key=PASTE_KEY
+# api-key: PASTE_KEY
 
 # This token logs in with every right. For real users, replace it by a provider:
 # auth-webhook:
 #   staff: http://127.0.0.1:4090/login
-dev-token: open-sesame
+# dev-token: PASTE_TOKEN

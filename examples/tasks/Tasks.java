@@ -55,7 +55,7 @@ public final class Tasks {
     }
 
     private static Map<String, String> options(String[] args) {
-        Map<String, String> options = new HashMap<>(Map.of("--data", "./tasks", "--token", "open-sesame"));
+        Map<String, String> options = new HashMap<>(Map.of("--data", "./tasks", "--token", "PASTE_TOKEN"));
         if (args.length % 2 != 0) {
             System.err.println(
                     "Options: --data FOLDER, --shared-key FILE, --listen PORT, --connect PORT, --server URL, --token TOKEN");

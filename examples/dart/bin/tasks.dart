@@ -48,7 +48,7 @@ Future<Ditto> _open(Map<String, String> options) async {
 Future<void> _startSync(Ditto ditto, Map<String, String> options) async {
   if (options.containsKey('--server')) {
     await ditto.auth.setExpirationHandler((ditto, _) async {
-      final token = options['--token'] ?? 'open-sesame';
+      final token = options['--token'] ?? 'PASTE_TOKEN';
       final response = await ditto.auth.login(token: token, provider: Authenticator.developmentProvider);
       if (response.exception case final failure?) {
         stderr.writeln(failure.message);

@@ -29,7 +29,7 @@ Future<Ditto> _openTasks(Map<String, String> settings) async {
   // The sync status shows a login that has failed.
   await ditto.auth.setExpirationHandler(
     (ditto, _) => ditto.auth.login(
-      token: settings['TASKS_TOKEN'] ?? 'open-sesame',
+      token: settings['TASKS_TOKEN'] ?? 'PASTE_TOKEN',
       provider: settings['TASKS_PROVIDER'] ?? Authenticator.developmentProvider,
     ),
   );

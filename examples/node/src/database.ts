@@ -3,7 +3,7 @@ import { Authenticator, Ditto, DittoConfig } from '@ibid/sdk';
 
 const SERVER = process.env.TASKS_SERVER ?? 'http://127.0.0.1:4080';
 const PROVIDER = process.env.TASKS_PROVIDER ?? Authenticator.DEVELOPMENT_PROVIDER;
-const TOKEN = process.env.TASKS_TOKEN ?? 'open-sesame';
+const TOKEN = process.env.TASKS_TOKEN ?? 'PASTE_TOKEN';
 
 export const schema = readFileSync(new URL('../schema.dql', import.meta.url), 'utf8');
 

@@ -97,7 +97,7 @@ async fn run() -> Result<()> {
 fn options() -> Result<HashMap<String, String>> {
     let mut options = HashMap::from([
         ("--data".to_owned(), "./tasks".to_owned()),
-        ("--token".to_owned(), "open-sesame".to_owned()),
+        ("--token".to_owned(), "PASTE_TOKEN".to_owned()),
     ]);
     let mut words = env::args().skip(1);
     while let Some(name) = words.next() {

@@ -10,7 +10,7 @@ declare module '@ibid/sdk' {
 const SERVER = import.meta.env.VITE_SERVER ?? 'http://127.0.0.1:4080';
 const PROVIDER = import.meta.env.VITE_PROVIDER ?? Authenticator.DEVELOPMENT_PROVIDER;
 // Whoever loads the page can read this token. A real app logs in with the token of its user.
-const TOKEN = import.meta.env.VITE_TOKEN ?? 'open-sesame';
+const TOKEN = import.meta.env.VITE_TOKEN ?? 'PASTE_TOKEN';
 
 /** Does not wait for the server, so the app opens offline too. */
 export async function openDatabase(): Promise<Ditto> {

@@ -106,7 +106,7 @@ func ExampleAuthenticator_SetExpirationHandler() {
 	defer db.Close()
 
 	err = db.Auth().SetExpirationHandler(func(db *Ditto, _ time.Duration) {
-		if _, err := db.Auth().Login("open-sesame", DevelopmentAuthenticationProvider()); err != nil {
+		if _, err := db.Auth().Login("PASTE_TOKEN", DevelopmentAuthenticationProvider()); err != nil {
 			log.Print(err)
 		}
 	})

@@ -54,7 +54,7 @@ enum App {
 
     private static func startSync(_ ditto: Ditto, _ options: [String: String]) throws {
         ditto.auth?.expirationHandler = { ditto, _ in
-            try await ditto.auth?.login(token: options["--token"] ?? "open-sesame", provider: .development)
+            try await ditto.auth?.login(token: options["--token"] ?? "PASTE_TOKEN", provider: .development)
         }
         try ditto.updateTransportConfig { config in
             if let listen = options["--listen"] {

@@ -40,7 +40,7 @@ test('the code of the guide syncs two browsers and Node, and then a photo betwee
   const link = await (await startServer(t, { database: 'notes' })).link(t);
   const database = block(guide, 'ts')
     .replace(/http:[^']+/, link.url)
-    .replace('open-sesame', 'dev');
+    .replace('PASTE_TOKEN', 'dev');
   const root = copyExample();
   rmSync(join(root, 'src'), { recursive: true });
   mkdirSync(join(root, 'src'));

@@ -269,7 +269,7 @@ test('sync under faults', async (t) => {
   const launched = await Promise.all(allRuntimes.map((name) => launch(t, name)));
   const server = await startServer(t, { args: launched.flatMap(({ origin }) => ['--cors-origin', origin]) });
   const untrusted = await startServer(t, { tls: true });
-  const peer = new Server(await startIbid(t, ['peer', '--data', temporaryFolder()]));
+  const peer = new Server(await startIbid(t, ['peer', '--data', temporaryFolder(), '--dev-token', 'development']));
   for (const runtime of launched) {
     const { name } = runtime;
     const scenarios = {

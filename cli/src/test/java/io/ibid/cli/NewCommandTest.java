@@ -88,14 +88,14 @@ class NewCommandTest {
 
     @Test
     void each_app_has_secrets_of_its_own() throws IOException {
-        write("ibid/examples/wheel/server.yaml", "api-key: my-first-api-key\ndev-token: open-sesame\n");
-        write("ibid/examples/wheel/login.txt", "dev-token: open-sesame");
+        write("ibid/examples/wheel/server.yaml", "# api-key: PASTE_KEY\n# dev-token: PASTE_TOKEN\n");
+        write("ibid/examples/wheel/login.txt", "dev-token: PASTE_TOKEN");
         create("one", "wheel").output();
         create("other", "wheel").output();
 
         List<String> secrets = Files.readAllLines(work.resolve("one/server.yaml"));
         assertThat(secrets)
-                .doesNotContain("api-key: my-first-api-key", "dev-token: open-sesame")
+                .noneMatch(line -> line.startsWith("#") || line.contains("PASTE_"))
                 .doesNotContainAnyElementsOf(Files.readAllLines(work.resolve("other/server.yaml")))
                 .contains(Files.readString(work.resolve("one/login.txt")));
     }

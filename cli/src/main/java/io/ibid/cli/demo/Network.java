@@ -47,7 +47,7 @@ final class Network implements AutoCloseable {
      * @param http the server's HTTP port
      */
     void start(int peers, ServerOptions http) {
-        addServer(http.operatorKey(apiKey).extraRoutes(new DemoRoutes(this).all()));
+        addServer(http.operatorKey(apiKey).developmentToken(apiKey).extraRoutes(new DemoRoutes(this).all()));
         for (int i = 0; i < peers; i++) {
             Member listener = i == 1 || i > 2 && i % 2 == 0 ? members.getLast() : members.getFirst();
             addPeer(NAMES.get(i), listener);
@@ -72,6 +72,7 @@ final class Network implements AutoCloseable {
                 "--connect=" + cable.address(),
                 "--http=127.0.0.1:0",
                 "--api-key=" + apiKey,
+ "--dev-token=" + apiKey,
                 "--subscribe=SELECT * FROM " + Documents.COLLECTION,
                 "--subscribe=SELECT * FROM " + Note.COLLECTION);
         try {

@@ -43,7 +43,7 @@ final class RadioDemo {
         try (Cabin cabin = new Cabin(directory, physics)) {
             Runtime.getRuntime().addShutdownHook(new Thread(cabin::close));
             String apiKey = DemoServer.newApiKey();
-            String url = cabin.start(http.operatorKey(apiKey));
+            String url = cabin.start(http.operatorKey(apiKey).developmentToken(apiKey));
             RadioDemo demo = new RadioDemo(cabin.attendants(), out);
             demo.relay();
             demo.leaveAndReturn();

@@ -30,10 +30,10 @@ final class AppSources {
     private static final Pattern LINK =
             Pattern.compile("(?s)```.*?```|\\[(?<text>[^]\\[]+)]\\((?<file>[\\w./-]+)(?<anchor>(?:#[^)\\s]*)?)\\)");
 
-    /** The secrets of the examples, which are published. An app gets its own instead. */
-    private static final String EXAMPLE_KEY = "my-first-api-key";
+    /** What stands in the examples for their secrets. No server accepts these, because their options are commented out. */
+    private static final String EXAMPLE_KEY = "PASTE_KEY";
 
-    private static final String EXAMPLE_TOKEN = "open-sesame";
+    private static final String EXAMPLE_TOKEN = "PASTE_TOKEN";
 
     private final String operatorKey = ApiKey.generate(new SecureRandom());
     private final String token = UUID.randomUUID().toString();
@@ -69,7 +69,9 @@ final class AppSources {
                     .replaceAll(link -> Matcher.quoteReplacement(relink(link, source, destination)));
         }
         if (source.startsWith(template.folder())) {
-            content = content.replace(EXAMPLE_KEY, operatorKey)
+            content = content.replace("# api-key: " + EXAMPLE_KEY, "api-key: " + operatorKey)
+                    .replace("# dev-token: " + EXAMPLE_TOKEN, "dev-token: " + token)
+                    .replace(EXAMPLE_KEY, operatorKey)
                     .replace(EXAMPLE_TOKEN, token)
                     .replace(Template.APP_NAME, appName);
         }

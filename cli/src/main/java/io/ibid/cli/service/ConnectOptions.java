@@ -1,5 +1,6 @@
 package io.ibid.cli.service;
 
+import io.ibid.peer.transport.login.UserToken;
 import io.ibid.cli.admin.SubscriptionsCommand;
 import io.ibid.cli.config.Configuration;
 import io.ibid.cli.config.Secret;
@@ -34,7 +35,7 @@ import picocli.CommandLine.Spec;
  * subscriptions.
  */
 final class ConnectOptions {
-    /** What a peer without a token presents, since a small peer's listener accepts any. */
+    /** What a peer without a token presents, so that the server's rejection names the cause. */
     static final String NO_TOKEN = "development";
 
     @Option(
@@ -177,21 +178,13 @@ final class ConnectOptions {
             database.sync().presentToken(localToken);
             BlockingLogins logins = database.sync().logins();
             for (ServerAddress server : servers) {
-                // The default token opens this user's own servers, so no other machine gets it.
-                Supplier<Optional<String>> token = isLocal(server) ? localToken : () -> Optional.ofNullable(givenToken);
+                Supplier<Optional<String>> token =
+                        givenToken == null ? () -> UserToken.ofThisProcess().findFor(server) : localToken;
                 Supplier<Logins.Secret> byToken =
                         () -> new Logins.Secret(Logins.DEVELOPMENT, token.get().orElse(NO_TOKEN));
                 logins.use(server, byProvider == null ? byToken : byProvider);
             }
         };
-    }
-
-    private static boolean isLocal(ServerAddress server) {
-        try {
-            return Loopback.hosts(server);
-        } catch (UnknownHostException notYet) {
-            return false;
-        }
     }
 
     private static Logins.Secret parseLogin(String text) {

@@ -1,5 +1,8 @@
 package io.ibid.cli.service;
 
+import io.ibid.server.tls.TlsChoice;
+import io.ibid.server.ServerOptions;
+import io.ibid.peer.transport.login.UserToken;
 import io.ibid.cli.config.Secret;
 import io.ibid.cli.options.Address;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -27,7 +30,7 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExample:%n",
         footer = {
             "  ./ibid peer --data ./phone --connect 127.0.0.1:4040 --subscribe \"SELECT * FROM cars\" \\",
-            "      --http 127.0.0.1:0 --api-key my-key-for-this-phone",
+            "      --http 127.0.0.1:0 --device-name phone",
             "  ./ibid peer --data ./till --shared-key shop.pem --lan --subscribe \"SELECT * FROM orders\""
         })
 public final class PeerCommand implements Callable<Integer> {
@@ -48,7 +51,7 @@ public final class PeerCommand implements Callable<Integer> {
             paramLabel = "T",
             defaultValue = ConnectOptions.NO_TOKEN,
             description =
-                    "Development token for logging in to the --connect servers. Default: on this machine, the one in ~/.ibid/dev-token.")
+                    "Development token for the --connect servers, and for the peers that dial --http on loopback. Default: on this machine, the one in ~/.ibid/dev-token.")
     @Secret
     private String devToken = ConnectOptions.NO_TOKEN;
 
@@ -96,7 +99,12 @@ public final class PeerCommand implements Callable<Integer> {
                 process.fetchAttachments();
             }
             if (httpAddress != null) {
-                process.http(options.http(httpAddress));
+                ServerOptions listener = options.http(httpAddress);
+                if (!TlsChoice.isExposed(httpAddress.host())) {
+                    listener.developmentToken(
+                            givenToken != null ? givenToken : UserToken.ofThisProcess().provide());
+                }
+                process.http(listener);
             }
             process.sync(listeners, connect.addresses());
             if (nearby.isEnabled() || !connect.addresses().isEmpty()) {

@@ -1,5 +1,6 @@
 package io.ibid.cli.service;
 
+import io.ibid.peer.transport.login.UserToken;
 import io.ibid.cli.options.Address;
 import io.ibid.cli.terminal.Console;
 import io.ibid.peer.disk.DurableFile;

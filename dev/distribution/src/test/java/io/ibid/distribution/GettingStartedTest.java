@@ -49,7 +49,8 @@ class GettingStartedTest {
         OpenTerminal server = open("ibid serve --data");
         server.awaitText("ready http=");
         server.awaitText("The console is at http://127.0.0.1:" + port + "/");
-        Files.writeString(folder.resolve("Notes.java"), block("class Notes"));
+        String token = Files.readString(folder.resolve("user/dev-token")).strip();
+        Files.writeString(folder.resolve("Notes.java"), block("class Notes").replace("PASTE_TOKEN", token));
         OpenTerminal ann = open("Notes.java ann");
         OpenTerminal bob = open("Notes.java bob");
         ann.type("buy milk");
@@ -100,6 +101,7 @@ class GettingStartedTest {
                 .with("IBID_LAN_INTERFACES", "none")
                 .with("IBID_BLUETOOTH_ADAPTER", "none")
                 .with("IBID_HTTP", "127.0.0.1:" + port)
+                .with("IBID_USER_DIR", folder.resolve("user"))
                 .with("IBID_PEER", "127.0.0.1:0");
     }
 }

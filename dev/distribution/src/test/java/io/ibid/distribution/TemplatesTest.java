@@ -65,8 +65,8 @@ class TemplatesTest {
         assertThat(app.resolve("schema.dql")).hasSameBinaryContentAs(EXAMPLES.resolve("shared/schema.dql"));
         assertThat(app.resolve("server.yaml"))
                 .content()
-                .contains("database: tasks", "api-key: ", "dev-token: ")
-                .doesNotContain("my-first-api-key", "open-sesame");
+                .contains("database: tasks", "\napi-key: ", "\ndev-token: ")
+                .doesNotContain("PASTE_");
         assertThat(app.resolve(".gitignore")).content().contains("ditto-");
         assertThat(linksOfReadme(app))
                 .hasSameSizeAs(linksOfReadme(example))

@@ -17,7 +17,7 @@ import java.util.Scanner;
 /** Opens the database, logs in, and carries out the commands that the user types. */
 public final class TasksApp {
     private static final String SERVER = setting("TASKS_SERVER", "http://127.0.0.1:4080");
-    private static final String TOKEN = setting("TASKS_TOKEN", "open-sesame");
+    private static final String TOKEN = setting("TASKS_TOKEN", "PASTE_TOKEN");
     private static final String PROVIDER =
             setting("TASKS_PROVIDER", DittoAuthenticationProvider.development().getRawValue());
     private static final String HELP = "Type add TEXT, done N, undo N, remove N or quit.";

@@ -67,11 +67,11 @@ class GuideExamplesTest : Databases() {
     @Test
     fun a_note_that_is_typed_into_the_app_reaches_another_device() = test {
         OpenDatabase.open(DatabaseOptions.server(folder.resolve("server"), "notes")).use { database ->
-            Server.start(database, ServerOptions("127.0.0.1", 0).developmentToken("open-sesame")).use { server ->
+            Server.start(database, ServerOptions("127.0.0.1", 0).developmentToken("PASTE_TOKEN")).use { server ->
                 database.sync().start(emptyList(), emptyList())
                 val url = "http://127.0.0.1:${server.port()}"
                 val bob = open(DittoConfig("notes", DittoConfig.Connect.Server(url), persistenceDirectory = "$folder/bob"))
-                bob.auth?.expirationHandler = { _, _ -> bob.auth?.login("open-sesame", DittoAuthenticationProvider.development()) }
+                bob.auth?.expirationHandler = { _, _ -> bob.auth?.login("PASTE_TOKEN", DittoAuthenticationProvider.development()) }
                 bob.sync.registerSubscription("SELECT * FROM notes")
                 bob.sync.start()
 

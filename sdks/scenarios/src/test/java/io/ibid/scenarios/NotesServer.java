@@ -37,7 +37,7 @@ public final class NotesServer implements AutoCloseable {
     public NotesServer(Path folder) {
         this.folder = folder;
         database = OpenDatabase.open(DatabaseOptions.server(folder.resolve("server"), "notes"));
-        server = Server.start(database, new ServerOptions("127.0.0.1", 0).developmentToken("open-sesame"));
+        server = Server.start(database, new ServerOptions("127.0.0.1", 0).developmentToken("PASTE_TOKEN"));
         database.sync().start(List.of(), List.of());
         count("INSERT INTO notes DOCUMENTS ({'author': 'office', 'text': '" + SERVER_NOTE + "'})");
     }

@@ -1,5 +1,7 @@
 package io.ibid.server;
 
+import org.jspecify.annotations.Nullable;
+import io.ibid.peer.transport.login.UserToken;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.HttpServer;
@@ -19,7 +21,14 @@ public final class HelidonHttpListener implements HttpListener {
                         .servesConsole(false)
                         .operatorKey(options.apiKey())
                         .acceptsDevices(options.takesPeers())
-                        .developmentToken(options.developmentToken()));
+                        .developmentToken(developmentToken(options)));
+    }
+
+    /** A port that other machines can reach has no development logins by default. */
+    private static @Nullable String developmentToken(HttpOptions options) {
+        return options.developmentToken() != null || !options.takesPeers() || TlsChoice.isExposed(options.host())
+                ? options.developmentToken()
+                : UserToken.ofThisProcess().provide();
     }
 
     /**

@@ -3,7 +3,7 @@ package io.ibid.acceptance.console;
 import static io.ibid.acceptance.console.ConsoleBrowser.HOSTILE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.cli.service.UserToken;
+import io.ibid.peer.transport.login.UserToken;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;

@@ -104,6 +104,7 @@ final class CellsExampleTest {
         return PORT.matcher(text)
                 .replaceAll(port -> ports.get(port.group()))
                 .replace("127.0.0.1:9092", TestKafka.bootstrap())
+                .replace("\"$(cat operator.key)\"", "key-of-the-operator")
                 .replace("--topic orders", "--topic " + topic);
     }
 

@@ -30,6 +30,7 @@ final class GuideTest {
     private static final Path DOCS = Path.of("../..", "docs");
     private static final Path EXAMPLES = Path.of("../..", "examples").toAbsolutePath();
     private static final Pattern PROGRAM = Pattern.compile("```java\n(import [^`]*?public class (\\w+)[^`]*)```");
+    private static final String OPERATOR_KEY = "the-operator-key-of-this-test";
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|\\S+");
 
     private final List<Example> started = new ArrayList<>();
@@ -55,7 +56,7 @@ final class GuideTest {
         Example kitchen = run("--data ./kitchen ");
         till.says("ready");
         kitchen.says("ready");
-        awaitOutput("ibid status " + adminOptions(), "2 devices");
+        awaitOutput("ibid status " + adminOptions("till/shop"), "2 devices");
     }
 
     @Test
@@ -66,7 +67,8 @@ final class GuideTest {
         String bob = "127.0.0.1:" + FreePort.choose();
         lines.replaceAll(line -> line.replace("127.0.0.1:4082", ann)
                 .replace("127.0.0.1:4083", bob)
-                .replace("ibid dql", "ibid dql --api-key my-first-api-key"));
+                .replace("ibid dql", "ibid dql --api-key " + OPERATOR_KEY));
+        Files.writeString(folder.resolve("operator.key"), OPERATOR_KEY + "\n");
         List<String> json = lines.subList(lines.indexOf("```json") + 1, lines.size());
         Files.write(folder.resolve("permissions.json"), json.subList(0, json.indexOf("```")));
         run("ibid example logins ").says("listening");
@@ -152,7 +154,7 @@ final class GuideTest {
         Files.writeString(
                 notes,
                 Files.readString(notes)
-                        .replace("\"open-sesame\", DittoAuthenticationProvider.development()", "name, \"staff\"")
+                        .replace("\"PASTE_TOKEN\", DittoAuthenticationProvider.development()", "name, \"staff\"")
                         .replaceFirst("INSERT INTO notes[^\"]*", insert));
     }
 
@@ -172,12 +174,13 @@ final class GuideTest {
         }
     }
 
-    private String adminOptions() {
-        return "--url http://127.0.0.1:" + serverPort + " --api-key my-first-api-key";
+    private String adminOptions(String database) throws IOException {
+        String key = Files.readString(folder.resolve(database + ".operator-key")).strip();
+        return "--url http://127.0.0.1:" + serverPort + " --api-key " + key;
     }
 
-    private String dql(String statement) {
-        return "ibid dql " + adminOptions() + " \"" + statement + "\"";
+    private String dql(String statement) throws IOException {
+        return "ibid dql " + adminOptions("team-server/notes") + " \"" + statement + "\"";
     }
 
     /** Repeats the command until it prints the text, or the test times out. */

@@ -215,6 +215,7 @@ final class ShopsTest {
                 .filter(line -> line.startsWith(start))
                 .findFirst()
                 .orElseThrow()
+                .replace("\"$(cat operator.key)\"", OPERATOR_KEY)
                 .replaceAll("\\b4090\\b", String.valueOf(webhookPort))
                 .replaceAll("\\b4080\\b", String.valueOf(serverPort));
     }

@@ -2,6 +2,7 @@ package io.ibid.acceptance.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.peer.transport.login.UserToken;
 import io.ibid.acceptance.mesh.Fixture;
 import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.cli.Main;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  */
 final class Shop implements AutoCloseable {
     /** The option with which a server process admits the shop's devices, which log in as guests. */
-    static final String GUEST_TOKEN = "--dev-token=development";
+    static final String GUEST_TOKEN = "--dev-token=" + UserToken.ofThisProcess().provide();
 
     static final String REJECTIONS = "connector_rejections";
 

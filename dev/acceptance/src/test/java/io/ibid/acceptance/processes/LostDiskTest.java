@@ -3,7 +3,7 @@ package io.ibid.acceptance.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.cli.Main;
-import io.ibid.cli.service.UserToken;
+import io.ibid.peer.transport.login.UserToken;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;

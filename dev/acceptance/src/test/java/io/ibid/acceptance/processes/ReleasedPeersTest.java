@@ -245,7 +245,7 @@ final class ReleasedPeersTest {
     void a_websocket_of_the_first_release_links_on_loopback() throws Exception {
         onlyHost = network.host();
 
-        assertSync(chain(V0_1_0, Link.WEBSOCKET, sharedKey()));
+        assertSync(chain(V0_1_0, Link.WEBSOCKET, List.of(sharedKey().getFirst(), "--dev-token=token")));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.ibid.runtime.login;
 
+import java.util.function.Function;
+import java.util.Optional;
 import io.ibid.core.auth.LoginSets;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.ConnectionFailure;
@@ -48,7 +50,8 @@ public final class Logins {
     public static final ConnectionFailure NOT_LOGGED_IN =
             new ConnectionFailure(ConnectionFailure.Kind.NO_CREDENTIAL, "not logged in to this server");
 
-    private static final Secret GUEST = new Secret(DEVELOPMENT, "development");
+    /** What a guest presents if its host knows no token. */
+    private static final String GUEST_TOKEN = "development";
 
     /** The provider and the token that a device logs in with. */
     public record Secret(String provider, String token) implements LoginProof {
@@ -61,6 +64,7 @@ public final class Logins {
 
     private final LoginContext context;
     private final KeptLogins kept;
+    private Function<ServerAddress, Optional<String>> guestTokens = server -> Optional.empty();
 
     /** The accounts, in the order in which their servers were first named. */
     private final Map<ServerAddress, Account> accounts = new LinkedHashMap<>();
@@ -114,7 +118,14 @@ public final class Logins {
      * and does not identify the device.
      */
     public void useAsGuest(ServerAddress server) {
-        accountAt(server, true).use(GUEST.provider(), () -> GUEST);
+        Function<ServerAddress, Optional<String>> tokens = guestTokens;
+        accountAt(server, true)
+                .use(DEVELOPMENT, () -> new Secret(DEVELOPMENT, tokens.apply(server).orElse(GUEST_TOKEN)));
+    }
+
+    /** Sets where {@link #useAsGuest} finds the token for a server. The function is called off the loop. */
+    public void setGuestTokens(Function<ServerAddress, Optional<String>> tokens) {
+        guestTokens = tokens;
     }
 
     /** Makes a server's own credential the one that the database enforces, whatever logins it has upstream. */

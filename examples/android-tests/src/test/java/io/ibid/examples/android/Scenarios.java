@@ -15,7 +15,7 @@ import java.nio.file.Path;
 /** What the example must do at any API level, shrunk or not. */
 record Scenarios(Path folder, int api, String phoneClassPath) {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
-    private static final String TOKEN = "open-sesame";
+    private static final String TOKEN = "PASTE_TOKEN";
 
     /** A login over TLS, a lost network, and a kill with an undelivered task. */
     void syncWithServer() throws Exception {

@@ -26,7 +26,7 @@ open class TasksApplication : Application() {
         }
         val ditto = DittoFactory.open(DittoConfig(databaseId = "tasks", connect = connect, serverCaPem = asset("ca.pem")))
         asset("schema.dql")?.let { ditto.store.execute("ALTER SYSTEM SET schema = :text", mapOf("text" to it)) }
-        val token = asset("token.txt") ?: "open-sesame"
+        val token = asset("token.txt") ?: "PASTE_TOKEN"
         val provider = asset("provider.txt") ?: DittoAuthenticationProvider.development().rawValue
         ditto.auth?.expirationHandler = { expiring, _ -> expiring.auth?.login(token, provider) }
         ditto.sync.registerSubscription("SELECT * FROM tasks")

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param apiKey the key that clients must send. Null means the key that was generated at the first start, whose hash is
  *     stored beside the data
  * @param takesPeers whether other peers may sync over WebSocket
- * @param developmentToken the token with which devices log in for sync. Null accepts any token, for a port that other
- *     machines cannot reach
+ * @param developmentToken the token with which devices log in for sync. Null means the user's default token on
+ *     loopback, and no development logins on another address
  * @param tls null for plain HTTP
  * @param staticContent the folder whose files are served; null for none
  */
@@ -34,7 +34,7 @@ public record HttpOptions(
         this(host, port, apiKey, true, developmentToken, null, null);
     }
 
-    /** Creates options that accept any development token. */
+    /** Creates options with the default development token. */
     public HttpOptions(String host, int port, @Nullable String apiKey) {
         this(host, port, apiKey, null);
     }

@@ -13,7 +13,7 @@ suspend fun main(args: Array<String>) {
     val server = DittoConfig.Connect.Server(url = args.getOrElse(1) { "http://127.0.0.1:4080" })
     DittoFactory.open(DittoConfig(databaseId = "notes", connect = server, persistenceDirectory = name)).use { ditto ->
         // The SDK calls this handler whenever the app needs a login.
-        ditto.auth?.expirationHandler = { _, _ -> ditto.auth?.login("open-sesame", DittoAuthenticationProvider.development()) }
+        ditto.auth?.expirationHandler = { _, _ -> ditto.auth?.login("PASTE_TOKEN", DittoAuthenticationProvider.development()) }
 
         // A subscription says which documents to fetch from other peers.
         ditto.sync.registerSubscription("SELECT * FROM notes")

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Development logins, which grant every right. With a development token, a device must present that token. Without one,
  * any token is accepted, but only while the server has no provider and the request can only have come from this
- * machine. That serves a small peer's listener and the demo; {@code ibid serve} always has a token or a provider.
+ * machine. Only servers that tests and benchmarks embed run so; every command and SDK sets a token or a provider.
  * Thread-safe.
  */
 final class DevelopmentLogins {

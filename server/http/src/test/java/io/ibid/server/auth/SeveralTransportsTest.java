@@ -2,6 +2,9 @@ package io.ibid.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.ibid.runtime.login.Logins;
+import io.ibid.runtime.link.ServerAddress;
 import io.ibid.Ditto;
 import io.ibid.DittoAttachment;
 import io.ibid.DittoAuthenticationProvider;
@@ -176,6 +179,17 @@ final class SeveralTransportsTest {
         }
         assertThat(count(keylessListener, "SELECT * FROM system:sync_diagnosis"))
                 .isZero();
+    }
+
+    @Test
+    void a_listener_on_loopback_refuses_a_guessed_token() throws Exception {
+        Ditto till = peer("till", null);
+        ServerAddress listener = ServerAddress.parse(listenForWebSockets(till));
+        till.sync.start();
+        OpenDatabase stranger = closing(OpenDatabase.open(DatabaseOptions.peer(null, "demo")));
+
+        assertThatThrownBy(() -> stranger.sync().logins().login(listener, Logins.DEVELOPMENT, "development"))
+                .hasMessageContaining("does not match");
     }
 
     /** A listener beyond loopback rejects the login in the same way as this one, which demands another token. */

@@ -63,6 +63,7 @@ public final class BlockingLogins {
             signalChange();
             onChanged.run();
         });
+        attached.setGuestTokens(server -> UserToken.ofThisProcess().findFor(server));
         logins = attached;
     }
 

@@ -1,4 +1,4 @@
-package io.ibid.cli.service;
+package io.ibid.peer.transport.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

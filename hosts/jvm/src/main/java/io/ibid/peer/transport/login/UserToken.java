@@ -1,23 +1,25 @@
-package io.ibid.cli.service;
+package io.ibid.peer.transport.login;
 
+import io.ibid.peer.transport.stream.Loopback;
+import io.ibid.runtime.link.ServerAddress;
+import java.net.UnknownHostException;
+import java.util.UUID;
 import io.ibid.peer.disk.DurableFile;
-import io.ibid.server.auth.ApiKey;
-import io.ibid.transfer.message.FileErrors;
+import io.ibid.peer.disk.FileErrors;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.SecureRandom;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The default development token, in a file that only the user can read. {@code serve} generates it and {@code peer}
- * reads it, so the two connect without any option.
+ * The default development token, in a file that only the user can read. A server or a small peer's listener
+ * generates it, and the peers of this machine read it, so they connect without any option.
  */
 public record UserToken(Path file) {
     private static final Logger log = LoggerFactory.getLogger(UserToken.class);
@@ -42,15 +44,24 @@ public record UserToken(Path file) {
         }
     }
 
+    /** Returns the token for an address on this machine. It opens this user's own servers, so no other machine gets it. */
+    public Optional<String> findFor(ServerAddress server) {
+        try {
+            return Loopback.hosts(server) ? find() : Optional.empty();
+        } catch (UnknownHostException notYet) {
+            return Optional.empty();
+        }
+    }
+
     /**
      * Returns the token for a server. If the file cannot be written, the token is one that nobody knows, so that the
      * server starts with its ports closed to devices.
      */
-    String provide() {
-        String generated = ApiKey.generate(new SecureRandom());
+    public String provide() {
+        String generated = UUID.randomUUID().toString();
         try {
             Optional<String> existing = read();
-            return existing.isPresent() ? existing.get() : readOrWrite(generated);
+            return existing.isPresent() ? existing.get() : readOrWrite(this, generated);
         } catch (IOException e) {
             log.warn(
                     "No device can log in without --dev-token or a provider, because {} is unusable: {}",
@@ -61,7 +72,8 @@ public record UserToken(Path file) {
     }
 
     /** Holds a lock, so that servers which start at the same moment agree on one token. */
-    private String readOrWrite(String generated) throws IOException {
+    private static synchronized String readOrWrite(UserToken token, String generated) throws IOException {
+        Path file = token.file;
         if (!file.isAbsolute() && file.startsWith("?")) { // the JDK's home for a user who has none
             throw new IOException("this user has no home folder");
         }
@@ -69,7 +81,7 @@ public record UserToken(Path file) {
         try (FileChannel lock = FileChannel.open(
                 file.resolveSibling("dev-token.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock(); // until the channel closes
-            Optional<String> existing = read();
+            Optional<String> existing = token.read();
             if (existing.isEmpty()) {
                 DurableFile.write(file, (generated + "\n").getBytes(StandardCharsets.US_ASCII), /* secret= */ true);
             }
@@ -79,7 +91,7 @@ public record UserToken(Path file) {
 
     private Optional<String> read() throws IOException {
         return Files.exists(file)
-                ? Optional.of(Files.readString(file).strip()).filter(token -> !token.isEmpty())
+                ? Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8).trim()).filter(token -> !token.isEmpty())
                 : Optional.empty();
     }
 }
