@@ -72,7 +72,7 @@ final class Network implements AutoCloseable {
                 "--connect=" + cable.address(),
                 "--http=127.0.0.1:0",
                 "--api-key=" + apiKey,
- "--dev-token=" + apiKey,
+                "--dev-token=" + apiKey,
                 "--subscribe=SELECT * FROM " + Documents.COLLECTION,
                 "--subscribe=SELECT * FROM " + Note.COLLECTION);
         try {

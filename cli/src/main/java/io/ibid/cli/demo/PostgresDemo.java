@@ -83,7 +83,10 @@ final class PostgresDemo implements AutoCloseable {
         print("PostgreSQL runs in a temporary folder. Starting a server and a till …");
         Path data = directory.resolve(DemoServer.NAME);
         Member server = own(
-                () -> new Member(DemoServer.NAME, DemoServer.start(data, http.operatorKey(apiKey).developmentToken(apiKey), "{}"), apiKey),
+                () -> new Member(
+                        DemoServer.NAME,
+                        DemoServer.start(data, http.operatorKey(apiKey).developmentToken(apiKey), "{}"),
+                        apiKey),
                 Member::close);
         Cable cable = own(() -> new Cable("till ── server", server.peerAddress()), Cable::close);
         return new Shop(postgres, server, cable, own(() -> startTill(cable), Member::close));
@@ -98,7 +101,7 @@ final class PostgresDemo implements AutoCloseable {
                 "--connect=" + cable.address(),
                 "--http=127.0.0.1:0",
                 "--api-key=" + apiKey,
- "--dev-token=" + apiKey,
+                "--dev-token=" + apiKey,
                 "--subscribe=SELECT * FROM stock",
                 "--subscribe=SELECT * FROM orders",
                 "--subscribe=SELECT * FROM " + Connector.REJECTIONS);

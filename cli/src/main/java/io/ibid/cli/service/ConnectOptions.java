@@ -1,6 +1,5 @@
 package io.ibid.cli.service;
 
-import io.ibid.peer.transport.login.UserToken;
 import io.ibid.cli.admin.SubscriptionsCommand;
 import io.ibid.cli.config.Configuration;
 import io.ibid.cli.config.Secret;
@@ -10,6 +9,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.transport.login.BlockingLogins;
+import io.ibid.peer.transport.login.UserToken;
 import io.ibid.peer.transport.stream.Loopback;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.tls.TrustedCertificates;

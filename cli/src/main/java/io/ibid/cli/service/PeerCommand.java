@@ -1,13 +1,13 @@
 package io.ibid.cli.service;
 
-import io.ibid.server.tls.TlsChoice;
-import io.ibid.server.ServerOptions;
-import io.ibid.peer.transport.login.UserToken;
 import io.ibid.cli.config.Secret;
 import io.ibid.cli.options.Address;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.sync.SyncControl;
+import io.ibid.peer.transport.login.UserToken;
+import io.ibid.server.ServerOptions;
+import io.ibid.server.tls.TlsChoice;
 import io.ibid.transfer.message.CommandFailure;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -102,7 +102,9 @@ public final class PeerCommand implements Callable<Integer> {
                 ServerOptions listener = options.http(httpAddress);
                 if (!TlsChoice.isExposed(httpAddress.host())) {
                     listener.developmentToken(
-                            givenToken != null ? givenToken : UserToken.ofThisProcess().provide());
+                            givenToken != null
+                                    ? givenToken
+                                    : UserToken.ofThisProcess().provide());
                 }
                 process.http(listener);
             }

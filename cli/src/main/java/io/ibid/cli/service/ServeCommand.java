@@ -1,6 +1,5 @@
 package io.ibid.cli.service;
 
-import io.ibid.peer.transport.login.UserToken;
 import io.ibid.cli.options.Address;
 import io.ibid.cluster.archive.ArchiveSettings;
 import io.ibid.cluster.feed.KafkaSinkType;
@@ -8,6 +7,7 @@ import io.ibid.cluster.node.ClusterNode;
 import io.ibid.cluster.node.NodeOptions;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.transport.login.UserToken;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;

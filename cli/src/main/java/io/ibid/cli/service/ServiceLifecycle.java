@@ -1,10 +1,10 @@
 package io.ibid.cli.service;
 
-import io.ibid.peer.transport.login.UserToken;
 import io.ibid.cli.options.Address;
 import io.ibid.cli.terminal.Console;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.transport.login.UserToken;
 import io.ibid.peer.transport.tls.Pem;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;

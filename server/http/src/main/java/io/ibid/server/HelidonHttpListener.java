@@ -1,12 +1,12 @@
 package io.ibid.server;
 
-import org.jspecify.annotations.Nullable;
-import io.ibid.peer.transport.login.UserToken;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.transport.login.UserToken;
 import io.ibid.server.tls.TlsChoice;
+import org.jspecify.annotations.Nullable;
 
 /** Serves a database with Helidon's web server. Found through {@link java.util.ServiceLoader}. */
 public final class HelidonHttpListener implements HttpListener {

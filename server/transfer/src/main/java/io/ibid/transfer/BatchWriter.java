@@ -4,11 +4,9 @@ import static io.ibid.core.query.schema.DeclaredSchema.UNDECLARED;
 import static io.ibid.transfer.file.TransferThreshold.IMPORT_BATCH_BYTES;
 import static io.ibid.transfer.file.TransferThreshold.IMPORT_BATCH_DOCUMENTS;
 
-import org.jspecify.annotations.Nullable;
-import io.ibid.transfer.file.TypedDocument;
-import io.ibid.core.store.record.MergeState;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.syntax.Notation;
+import io.ibid.core.store.record.MergeState;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldBlob;
@@ -17,6 +15,7 @@ import io.ibid.transfer.client.Names;
 import io.ibid.transfer.client.StatementResult;
 import io.ibid.transfer.file.Entry;
 import io.ibid.transfer.file.InputFile;
+import io.ibid.transfer.file.TypedDocument;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Count;
 import java.util.ArrayDeque;
@@ -29,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the entries of a file to a database, with the documents in batches. A batch is one transaction. With field types

@@ -49,7 +49,11 @@ public final class DocumentQuery implements AutoCloseable {
     }
 
     DocumentQuery(
-            DatabaseClient client, String collection, String where, Cancellation cancellation, boolean readsMergeStates) {
+            DatabaseClient client,
+            String collection,
+            String where,
+            Cancellation cancellation,
+            boolean readsMergeStates) {
         this.client = client;
         this.collection = collection;
         this.where = where;
@@ -93,8 +97,9 @@ public final class DocumentQuery implements AutoCloseable {
         if (row == null) {
             return null;
         }
-        TypedDocument document = TypedDocument.of(TypedDocument.without(TypedDocument.without(row, TYPES), MergeState.FIELD), row.get(TYPES))
-  .withMergeState(row.get(MergeState.FIELD));
+        TypedDocument document = TypedDocument.of(
+                        TypedDocument.without(TypedDocument.without(row, TYPES), MergeState.FIELD), row.get(TYPES))
+                .withMergeState(row.get(MergeState.FIELD));
         read++;
         last = document.fields().get("_id");
         return document;

@@ -80,7 +80,8 @@ public final class Importer {
         long startedNs = System.nanoTime();
         try (InputFile file = InputFile.open(content, isEncrypted, name, options.encoding(), warnings)) {
             EntrySource source = validateFor(database, file);
-            BatchWriter writer = new BatchWriter(database.get(), file, options.conflict(), new RecordIds(file, recordPath));
+            BatchWriter writer =
+                    new BatchWriter(database.get(), file, options.conflict(), new RecordIds(file, recordPath));
             try (writer;
                     Progress progress = watch(file, "importing", writer::processed)) {
                 source.read(writer::add);

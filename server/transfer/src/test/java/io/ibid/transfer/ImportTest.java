@@ -3,7 +3,6 @@ package io.ibid.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.List;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.csv.CsvOptions;
@@ -17,6 +16,7 @@ import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
@@ -282,7 +282,12 @@ class ImportTest {
             db.importFile(
                     file,
                     new ImportOptions(
-                            collection, null, ImportOptions.Conflict.FAIL, null, CsvOptions.DETECT, new JsonOptions(list, false)));
+                            collection,
+                            null,
+                            ImportOptions.Conflict.FAIL,
+                            null,
+                            CsvOptions.DETECT,
+                            new JsonOptions(list, false)));
         }
         db.importFile(db.write("g.json", "[{}]"), ImportOptions.into(collection));
         db.importFile(db.write("g.json", "[{},{}]"), ImportOptions.into(collection));

@@ -1,6 +1,5 @@
 package io.ibid.acceptance.cells;
 
-import static io.ibid.acceptance.cells.CellRig.GUARDED;
 import static io.ibid.acceptance.cells.CellRig.KEEP_ORDERS;
 import static io.ibid.acceptance.cells.CellRig.MEMBER;
 import static io.ibid.acceptance.cells.CellRig.TRUSTED;

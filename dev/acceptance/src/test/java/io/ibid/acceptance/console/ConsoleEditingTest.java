@@ -3,11 +3,11 @@ package io.ibid.acceptance.console;
 import static io.ibid.acceptance.console.ConsoleBrowser.HOSTILE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.peer.transport.login.UserToken;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.transport.login.UserToken;
 import io.ibid.runtime.statement.ExecuteOptions;
 import java.io.IOException;
 import java.nio.file.Path;

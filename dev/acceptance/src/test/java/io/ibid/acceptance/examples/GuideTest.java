@@ -175,7 +175,8 @@ final class GuideTest {
     }
 
     private String adminOptions(String database) throws IOException {
-        String key = Files.readString(folder.resolve(database + ".operator-key")).strip();
+        String key =
+                Files.readString(folder.resolve(database + ".operator-key")).strip();
         return "--url http://127.0.0.1:" + serverPort + " --api-key " + key;
     }
 

@@ -2,13 +2,13 @@ package io.ibid.acceptance.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.peer.transport.login.UserToken;
 import io.ibid.acceptance.mesh.Fixture;
 import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.cli.Main;
 import io.ibid.cli.demo.Cable;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.transport.login.UserToken;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.testbed.Fields;
 import io.ibid.testbed.LocalPostgres;

@@ -3,7 +3,6 @@ package io.ibid.acceptance.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.cli.Main;
-import io.ibid.peer.transport.login.UserToken;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
@@ -11,6 +10,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.FileTree;
+import io.ibid.peer.transport.login.UserToken;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.testkit.Wait;

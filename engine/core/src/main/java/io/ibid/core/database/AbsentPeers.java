@@ -1,9 +1,9 @@
 package io.ibid.core.database;
 
-import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.attachment.store.UnreferencedBlobs;
 import io.ibid.core.env.Logs;
 import io.ibid.core.store.LocalState;
+import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.Grace;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.value.Value;
@@ -44,11 +44,14 @@ final class AbsentPeers {
             }
             expiredAtCommit = now.commitId();
         }
-        database.localState().update(new LocalState.Update().put(NAMESPACE, NAME, Value.of(expiredAtCommit)), failure -> {
-            if (failure != null) {
-                LOG.warn("Cannot store which attachments the expired peers may refer to: {}", failure.getMessage());
-            }
-        });
+        database.localState()
+                .update(new LocalState.Update().put(NAMESPACE, NAME, Value.of(expiredAtCommit)), failure -> {
+                    if (failure != null) {
+                        LOG.warn(
+                                "Cannot store which attachments the expired peers may refer to: {}",
+                                failure.getMessage());
+                    }
+                });
     }
 
     /** Returns the test for the search that begins now. Any thread may apply it. */

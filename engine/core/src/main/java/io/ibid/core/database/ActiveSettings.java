@@ -1,6 +1,5 @@
 package io.ibid.core.database;
 
-import java.util.function.UnaryOperator;
 import io.ibid.core.live.LiveQueries;
 import io.ibid.core.mesh.ChooserSettings;
 import io.ibid.core.mesh.ConnectionChooser;
@@ -15,6 +14,7 @@ import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.progress.InitialSync;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**

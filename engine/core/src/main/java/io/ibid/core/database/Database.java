@@ -1,7 +1,5 @@
 package io.ibid.core.database;
 
-import io.ibid.core.settings.SyncScopes;
-import java.util.function.UnaryOperator;
 import io.ibid.core.attachment.Attachments;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Revocation;
@@ -30,6 +28,7 @@ import io.ibid.core.salvage.SalvagingStorage;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
+import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.LocalState;
 import io.ibid.core.store.Losses;
@@ -42,6 +41,7 @@ import io.ibid.core.sync.peer.OwnSets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * One open database: creates the parts of the core, connects them, and gives access to them. {@link WritePath} has the
@@ -224,7 +224,8 @@ public final class Database {
         AbsentPeers absentPeers = new AbsentPeers(this);
         new Housekeeping(this, env.timers(), config, absentPeers).start();
         attachments.collect(
-                () -> TimeUnit.SECONDS.toMillis(parameters.current().get(Catalogue.ATTACHMENT_GRACE_SECONDS)), absentPeers::beginSearch);
+                () -> TimeUnit.SECONDS.toMillis(parameters.current().get(Catalogue.ATTACHMENT_GRACE_SECONDS)),
+                absentPeers::beginSearch);
         this.logins = new LoginChanges(this, env, config, trimming);
         try (Published opened = store.published()) {
             this.rights = new OwnRights(

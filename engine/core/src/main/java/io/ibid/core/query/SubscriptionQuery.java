@@ -265,7 +265,7 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
                         && (Compiler.isVolatile(call)
                                 || call.name().equalsIgnoreCase("siblings")
                                 || call.name().equalsIgnoreCase("merge_state")
- || call.name().equalsIgnoreCase("removed_edits")
+                                || call.name().equalsIgnoreCase("removed_edits")
                                 || call.name().equalsIgnoreCase("conflicts")
                                 || call.name().equalsIgnoreCase("field_types"))) {
                     throw unsupported(call.name() + "()", call.at());

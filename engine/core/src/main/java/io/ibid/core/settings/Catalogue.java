@@ -78,8 +78,8 @@ public final class Catalogue {
             added("days_between_reaping", new Whole(1, 36_500), Value.of(1), AT_ONCE);
     public static final Parameter<Long> TOMBSTONE_REAP_BATCH_SIZE =
             added("tombstone_reap_batch_size", new Whole(1, 1_000_000), Value.of(10_000), AT_ONCE);
-    public static final Parameter<Long> PURGE_RECORD_RETENTION_DAYS =
-            added(new Parameter<>("purge_record_retention_days", new Whole(1, 36_500), Value.of(730), Value.of(36_500), AT_ONCE));
+    public static final Parameter<Long> PURGE_RECORD_RETENTION_DAYS = added(new Parameter<>(
+            "purge_record_retention_days", new Whole(1, 36_500), Value.of(730), Value.of(36_500), AT_ONCE));
     public static final Parameter<Long> EVICTED_VERSION_RETENTION_DAYS =
             added("evicted_version_retention_days", new Whole(1, 36_500), Value.of(36_500), AT_ONCE);
     public static final Parameter<Long> PEER_STATE_RETENTION_DAYS =

@@ -1,18 +1,18 @@
 package io.ibid.runtime.diagnosis;
 
-import io.ibid.core.settings.SyncScopes;
-import java.util.TreeMap;
-import java.util.SortedMap;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Logs;
 import io.ibid.core.settings.SyncScope;
+import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.LocalState;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.value.Value;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

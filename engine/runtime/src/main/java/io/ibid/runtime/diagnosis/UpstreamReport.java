@@ -103,8 +103,8 @@ public final class UpstreamReport implements SystemCollection {
             now.collections().stream().filter(name -> !name.startsWith("__")).forEach(names::add);
         }
         SortedMap<String, UpstreamFlow> flows = new TreeMap<>();
-        names.forEach(
-                name -> flows.put(name, UpstreamFlow.of(scopes.get(name), subscribed.contains(name), !ownNames.isEmpty())));
+        names.forEach(name ->
+                flows.put(name, UpstreamFlow.of(scopes.get(name), subscribed.contains(name), !ownNames.isEmpty())));
         return flows;
     }
 

@@ -1,7 +1,5 @@
 package io.ibid.runtime.login;
 
-import java.util.function.Function;
-import java.util.Optional;
 import io.ibid.core.auth.LoginSets;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.ConnectionFailure;
@@ -16,8 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -120,7 +120,9 @@ public final class Logins {
     public void useAsGuest(ServerAddress server) {
         Function<ServerAddress, Optional<String>> tokens = guestTokens;
         accountAt(server, true)
-                .use(DEVELOPMENT, () -> new Secret(DEVELOPMENT, tokens.apply(server).orElse(GUEST_TOKEN)));
+                .use(
+                        DEVELOPMENT,
+                        () -> new Secret(DEVELOPMENT, tokens.apply(server).orElse(GUEST_TOKEN)));
     }
 
     /** Sets where {@link #useAsGuest} finds the token for a server. The function is called off the loop. */

@@ -1,10 +1,8 @@
 package io.ibid.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
-
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.ibid.runtime.login.Logins;
-import io.ibid.runtime.link.ServerAddress;
+
 import io.ibid.Ditto;
 import io.ibid.DittoAttachment;
 import io.ibid.DittoAuthenticationProvider;
@@ -19,6 +17,8 @@ import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.Pem;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.server.RealServer;
 import io.ibid.server.tls.TlsChoice;

@@ -2,10 +2,8 @@ package io.ibid.transfer.file;
 
 import static io.ibid.transfer.file.TransferThreshold.IMPORT_SAMPLE_BYTES;
 
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import io.ibid.core.value.Sha256;
 import io.ibid.core.value.ParseBudget;
+import io.ibid.core.value.Sha256;
 import io.ibid.peer.disk.FileOperations;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.server.http.GzipMembers;
@@ -19,6 +17,8 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.function.LongConsumer;

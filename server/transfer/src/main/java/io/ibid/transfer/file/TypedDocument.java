@@ -40,7 +40,6 @@ public record TypedDocument(Value.Struct fields, List<TypedPath> types, Value me
                         : state);
     }
 
-
     /** The constants are the names that {@code field_types} uses. */
     public enum Type {
         REGISTER,

@@ -157,8 +157,7 @@ public final class ArchiveSource implements EntrySource {
     private void readEntry(JsonTokens tokens, Value.Struct entry, String collection, Consumer<Entry> consumer) {
         long line = tokens.line();
         if (entry.get("document") instanceof Value.Struct fields) {
-            consumer.accept(new Entry.Document(
-                    line, collection, typed(fields, entry, line), tokens.recordBytes()));
+            consumer.accept(new Entry.Document(line, collection, typed(fields, entry, line), tokens.recordBytes()));
         } else if (entry.get("index") instanceof Value.Text(String name)) {
             consumer.accept(index(entry, collection, name, line));
         } else if (entry.get("attachment") instanceof Value.Text(String id)

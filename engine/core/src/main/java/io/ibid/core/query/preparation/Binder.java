@@ -375,7 +375,7 @@ public final class Binder {
         if (ofPeer == PeerFunction.SUBSCRIBED
                 || call.name().equalsIgnoreCase("field_types")
                 || call.name().equalsIgnoreCase("merge_state")
- || call.name().equalsIgnoreCase("removed_edits")
+                || call.name().equalsIgnoreCase("removed_edits")
                 || call.name().equalsIgnoreCase("conflicts")) {
             String name = call.name().toLowerCase(Locale.ROOT);
             requireCount(call, name, 1, 1);

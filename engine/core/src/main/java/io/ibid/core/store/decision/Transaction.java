@@ -1,7 +1,5 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.store.image.PurgeRecords;
-import io.ibid.core.store.record.MergeState;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
@@ -33,6 +31,7 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Edited;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LossTable;
+import io.ibid.core.store.image.PurgeRecords;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.SidePut;
@@ -48,6 +47,7 @@ import io.ibid.core.store.record.DocumentRow;
 import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.HiddenParts;
 import io.ibid.core.store.record.HiddenVariants;
+import io.ibid.core.store.record.MergeState;
 import io.ibid.core.store.record.Overwrite;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordFlags;
@@ -276,7 +276,9 @@ public final class Transaction implements Target {
             return null;
         }
         Document document = MergeState.restore(state, pending.key, fields);
-        if (document == null || (Long.compareUnsigned(document.vv().maxHlc(), tick()) > 0 && !head.adopt(document.vv().maxHlc()))) {
+        if (document == null
+                || (Long.compareUnsigned(document.vv().maxHlc(), tick()) > 0
+                        && !head.adopt(document.vv().maxHlc()))) {
             return null;
         }
         note(pending);

@@ -1,6 +1,5 @@
 package io.ibid.core.store.record;
 
-import io.ibid.core.value.Sha256;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.DeltaCodec;
@@ -15,6 +14,7 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -100,8 +100,10 @@ public final class MergeState {
 
     private static byte[] hash(DocumentKey key) {
         byte[] collection = key.collection().getBytes(StandardCharsets.UTF_8);
-        ByteWriter identity =
-                new ByteWriter().varint(collection.length).bytes(collection).bytes(key.id().bytes());
+        ByteWriter identity = new ByteWriter()
+                .varint(collection.length)
+                .bytes(collection)
+                .bytes(key.id().bytes());
         return Arrays.copyOf(Sha256.digest().digest(identity.toByteArray()), KEY_HASH_BYTES);
     }
 }

@@ -1,12 +1,11 @@
 package io.ibid.peer.transport.login;
 
-import io.ibid.peer.transport.stream.Loopback;
-import io.ibid.runtime.link.ServerAddress;
-import java.net.UnknownHostException;
-import java.util.UUID;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.disk.FileErrors;
+import io.ibid.peer.transport.stream.Loopback;
+import io.ibid.runtime.link.ServerAddress;
 import java.io.IOException;
+import java.net.UnknownHostException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,7 +91,8 @@ public record UserToken(Path file) {
 
     private Optional<String> read() throws IOException {
         return Files.exists(file)
-                ? Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8).trim()).filter(token -> !token.isEmpty())
+                ? Optional.of(new String(Files.readAllBytes(file), StandardCharsets.UTF_8).trim())
+                        .filter(token -> !token.isEmpty())
                 : Optional.empty();
     }
 }
