@@ -16,8 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Writes the entries of a till that has every kind of hidden copy, and those of its server, for
- * {@link StoredHiddenCopiesTest}. Run it with a release's classes, and with the folder for the files as its argument.
+ * Writes the entries of a till that has every kind of hidden copy, for
+ * {@link StoredHiddenCopiesTest}. Run it with a release's classes, and with the file as its argument.
  */
 final class HiddenCopyRecorder {
     private final BlobDeliveryTest.Fixture fixture = new BlobDeliveryTest.Fixture();
@@ -31,8 +31,7 @@ final class HiddenCopyRecorder {
         HiddenCopyRecorder recorder = new HiddenCopyRecorder();
         recorder.deliverAndEvict();
         recorder.workOffline();
-        write(recorder.till, Path.of(arguments[0], "till"));
-        write(recorder.server, Path.of(arguments[0], "server"));
+        write(recorder.till, Path.of(arguments[0]));
     }
 
     /** Leaves a version without a copy, a copy in doubt, a crowded document's copy, and a copy with a photo. */
@@ -45,8 +44,10 @@ final class HiddenCopyRecorder {
         SessionFixture.set(till, "evict_keep_delivered_hours", Value.of(48));
         writeAndEvict("refunds", "in doubt", "done");
 
-        logIn("a", "{\"read\": {\"everything\": true}, \"write\": {\"queriesByCollection\": {\"orders\": [\"true\"], \""
-                + PHOTOS + "\": [\"true\"]}}}");
+        logIn(
+                "a",
+                "{\"read\": {\"everything\": true}, \"write\": {\"queriesByCollection\": {\"orders\": [\"true\"], \""
+                        + PHOTOS + "\": [\"true\"]}}}");
         server.die(false);
         server.restore(backup, /* isNoticed= */ true);
         fixture.startServer(server, true);

@@ -3,8 +3,6 @@ package io.ibid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.store.image.Eviction;
-import io.ibid.core.store.image.Image;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.StoreThreshold;
@@ -50,10 +48,7 @@ class LongLivedDocumentTest extends SessionFixture {
 
     private static boolean keepsCopy(SimulatedPeer peer) {
         try (Published state = Lab.process(peer).database().published()) {
-            Image image = state.image();
-            return Eviction.stubOf(image.eviction(image.collection("cars"), TILL.id()))
-                            .copy()
-                    != null;
+            return state.retained().deliveredCopy(TILL) != null;
         }
     }
 
@@ -169,7 +164,7 @@ class LongLivedDocumentTest extends SessionFixture {
         lab.run(1_000);
         till.die(false);
         server.die(false);
-        lab.run(StoreThreshold.STUB_COPY_MS.value());
+        lab.run(StoreThreshold.DELIVERED_EVICTION_MS.value());
         lab.start(server, List.of());
         lab.start(till, List.of(server));
         lab.run(70_000);

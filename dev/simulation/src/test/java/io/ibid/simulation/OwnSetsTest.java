@@ -12,7 +12,7 @@ import io.ibid.core.database.Database;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.LocalState;
-import io.ibid.core.store.decision.WriteRightsHistory;
+import io.ibid.core.store.hidden.WriteRightsHistory;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.read.Published;

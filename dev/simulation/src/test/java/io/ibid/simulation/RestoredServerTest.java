@@ -11,9 +11,9 @@ import io.ibid.core.database.Database;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.check.Check;
+import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.HiddenCopies.Size;
 import io.ibid.core.store.image.BlobTable;
-import io.ibid.core.store.image.DeliveredEvictions;
-import io.ibid.core.store.image.DeliveredEvictions.Totals;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.progress.PeerProgress;
@@ -131,9 +131,9 @@ class RestoredServerTest {
             return Lab.field(server, "orders", order, "done");
         }
 
-        Totals kept() {
+        Size kept() {
             try (Published now = database(till).published()) {
-                return new DeliveredEvictions(now.image()).totals();
+                return new HiddenCopies(now.image()).deliveredSize();
             }
         }
 
@@ -307,7 +307,7 @@ class RestoredServerTest {
     @Test
     void a_document_that_the_till_has_only_received_is_not_kept() {
         shop.evict("1");
-        assertThat(shop.kept()).isEqualTo(Totals.NONE);
+        assertThat(shop.kept()).isEqualTo(Size.NONE);
     }
 
     @ParameterizedTest
@@ -322,7 +322,7 @@ class RestoredServerTest {
         shop.disconnect();
         shop.lab.run(50 * HOUR_MS);
         assertThat(shop.stores(photo)).isFalse();
-        assertThat(shop.kept()).isEqualTo(new Totals(1, 0));
+        assertThat(shop.kept()).isEqualTo(new Size(1, 0));
     }
 
     @Test
@@ -423,7 +423,7 @@ class RestoredServerTest {
         shop.finishAndEvict("2");
         set("evict_keep_delivered_hours", 0);
         shop.lab.run(2 * MINUTE_MS);
-        assertThat(shop.kept()).isEqualTo(new Totals(1, 0));
+        assertThat(shop.kept()).isEqualTo(new Size(1, 0));
     }
 
     @Test
@@ -438,7 +438,7 @@ class RestoredServerTest {
         shop.lab.run(100);
         assertThat(database(shop.till).writer().isReadOnly()).isTrue();
         shop.lab.run(5_000);
-        assertThat(shop.kept()).isEqualTo(new Totals(1, 0));
+        assertThat(shop.kept()).isEqualTo(new Size(1, 0));
         assertThat(database(shop.till).writer().isReadOnly()).isFalse();
     }
 
@@ -486,6 +486,53 @@ class RestoredServerTest {
 
         assertThat(shop.done("1")).isEqualTo("0");
         assertListed();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void giving_a_change_up_keeps_the_version_of_an_earlier_delivered_one(boolean isEvictedFirst) {
+        shop.finish("2");
+        shop.disconnect();
+        shop.lab.write(shop.till, t -> Lab.set(t, "orders", "2", "note", "a mistake"));
+        if (isEvictedFirst) {
+            shop.evict("2");
+        }
+        shop.lab.write(shop.till, t -> Lab.giveUp(t, "orders", "2"));
+        shop.restoreAndConnect();
+        assertListed("2");
+    }
+
+    @Test
+    void a_given_up_change_is_no_loss_at_a_server_that_has_the_delivered_one() {
+        shop.finish("2");
+        shop.backUp();
+        shop.disconnect();
+        shop.lab.write(shop.till, t -> Lab.set(t, "orders", "2", "note", "a mistake"));
+        shop.lab.write(shop.till, t -> Lab.giveUp(t, "orders", "2"));
+        shop.restoreAndConnect();
+        assertListed();
+    }
+
+    /** The stored document has the events that the copy lacks, so the till never asks the server about them. */
+    @Test
+    void a_copy_whose_doubt_stays_open_is_sent_only_once() {
+        set("evict_keep_delivered_hours", 0);
+        shop.finishAndEvict("2");
+        set("evict_keep_delivered_hours", 48);
+        shop.disconnect();
+        shop.finishAndEvict("2");
+        shop.connect();
+        shop.lab.subscribe(shop.till, "SELECT * FROM `orders`");
+        shop.lab.run(3_000);
+        shop.restoreAndConnect();
+        shop.evict("1"); // any eviction makes the till look at its doubts again
+        shop.lab.run(10_000);
+        long head = Lab.head(shop.till);
+
+        shop.lab.run(20_000);
+
+        assertThat(shop.done("2")).isEqualTo("1");
+        assertThat(Lab.head(shop.till)).isEqualTo(head);
     }
 
     // ---- logins
@@ -616,7 +663,7 @@ class RestoredServerTest {
         shop.lab.run(500);
         shop.logIn("a", "{\"write\": {\"everything\": true}}");
         shop.finishAndEvict("2");
-        assertThat(shop.kept()).isEqualTo(new Totals(2, 0));
+        assertThat(shop.kept()).isEqualTo(new Size(2, 0));
 
         shop.restoreAndConnect();
         assertThat(losses(shop.server)).containsExactly("2", "shared");

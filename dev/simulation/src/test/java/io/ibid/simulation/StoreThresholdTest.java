@@ -20,8 +20,8 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.decision.IndexWork;
 import io.ibid.core.store.decision.Transaction;
-import io.ibid.core.store.decision.WriteRightsHistory;
 import io.ibid.core.store.decision.WriteSettings;
+import io.ibid.core.store.hidden.WriteRightsHistory;
 import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.Metadata;
@@ -639,7 +639,7 @@ class StoreThresholdTest {
     void a_crowded_document_syncs_whether_or_not_it_fits_into_a_stub(int copyBytes) {
         try (Tuning.Scope scope = install(Tuning.production()
                 .with(StoreThreshold.CROWDED_DOCUMENT_ACTORS, 2)
-                .with(StoreThreshold.STUB_COPY_BYTES, copyBytes))) {
+                .with(StoreThreshold.CONTINUED_COPY_BYTES, copyBytes))) {
             SessionFixture fixture = new SessionFixture() {};
             fixture.connect();
             fixture.lab.unsubscribe(fixture.device, SessionFixture.CARS);

@@ -133,7 +133,7 @@ class CoreArchitectureTest {
                         "wire",
                         "reconcile"));
         SUBPACKAGES.put("attachment", List.of("delivery", "fetch", "store"));
-        SUBPACKAGES.put("store", List.of("check", "undo", "decision", "change", "read", "image", "record"));
+        SUBPACKAGES.put("store", List.of("check", "undo", "decision", "change", "read", "hidden", "image", "record"));
         SUBPACKAGES.put(
                 "query",
                 List.of(

@@ -15,8 +15,8 @@ import io.ibid.core.storage.sorted.StoreOptions;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
-import io.ibid.core.store.record.RetainedKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -170,7 +170,7 @@ public final class Destruction {
         }
         boolean isDestroyed = keys.contains(ByteBuffer.wrap(Keys.document(collection, document.id())));
         for (int user = 0; user < USERS_MAX; user++) {
-            isDestroyed |= keys.contains(ByteBuffer.wrap(RetainedKeys.copy(user, collection, document.id())));
+            isDestroyed |= keys.contains(ByteBuffer.wrap(HiddenKeys.copy(user, collection, document.id())));
         }
         return isDestroyed;
     }

@@ -1,7 +1,6 @@
 package io.ibid.simulation.oracle;
 
 import io.ibid.core.crdt.Cell;
-import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.HybridClock;
@@ -13,13 +12,11 @@ import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.decision.Head;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.CommitChain;
-import io.ibid.core.store.image.Eviction;
-import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Metadata;
-import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -43,6 +40,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -606,7 +604,7 @@ public final class Oracle {
      */
     private void loseUnshownCopies(int peer, Published state) {
         for (DocumentKey key : truth.keySet()) {
-            for (RetainedDocuments.Copy copy : state.retained().copies(key)) {
+            for (HiddenCopies.Copy copy : state.retained().copies(key)) {
                 VersionVector hidden = copy.record().vv();
                 if (!hidden.isAtMost(everShown(peer, key))) {
                     loseUnlessKept(shown(peer), key, hidden, vv(state, key));
@@ -662,7 +660,7 @@ public final class Oracle {
      * copies, so their gaps outlast the restore.
      */
     private void recallDependenciesOfCopies(int peer, Published state, DocumentKey key) {
-        for (RetainedDocuments.Copy copy : state.retained().copies(key)) {
+        for (HiddenCopies.Copy copy : state.retained().copies(key)) {
             for (Written transaction : byDocument.getOrDefault(key, List.of())) {
                 Dot dot = transaction.dot(key);
                 if (copy.record().vv().covers(dot) && everShown(peer, key).covers(dot)) {
@@ -906,16 +904,16 @@ public final class Oracle {
     }
 
     /**
-     * Returns the events that a write builds on: those of the stored document, and those of the copy that its stub
-     * keeps.
+     * Returns the events that a write builds on: those of the stored document, and those of a hidden copy that it
+     * continues from.
      */
     private static VersionVector knownToWriter(Head head, Change.Write write) {
         DocumentKey key = write.key();
-        Image image = head.newest().image();
-        Delta kept = Eviction.stubOf(image.eviction(image.collection(key.collection()), key.id()))
-                .keptDocument();
-        return kept == null || !kept.vv().isAtMost(write.delta().vv())
-                ? head.vv(key)
-                : head.vv(key).join(kept.vv());
+        HiddenCopies hidden = head.newest().retained();
+        return Stream.of(hidden.get(key), hidden.deliveredCopy(key))
+                .filter(Objects::nonNull)
+                .map(Record::vv)
+                .filter(copy -> copy.isAtMost(write.delta().vv()))
+                .reduce(head.vv(key), VersionVector::join);
     }
 }

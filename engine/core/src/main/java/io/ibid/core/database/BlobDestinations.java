@@ -7,11 +7,11 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.store.decision.OwnChanges;
+import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.Suspension;
 import io.ibid.core.store.image.Absences;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.References;
-import io.ibid.core.store.image.RetainedDocuments;
-import io.ibid.core.store.image.Suspension;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -79,7 +79,7 @@ final class BlobDestinations implements Destinations {
      * Returns whether the copy's undelivered changes may include the token. It may also carry one that an earlier,
      * delivered change has added.
      */
-    private boolean mayHaveAddedToken(Published now, RetainedDocuments.Copy copy, UndeliveredBlobTable.Entry entry) {
+    private boolean mayHaveAddedToken(Published now, HiddenCopies.Copy copy, UndeliveredBlobTable.Entry entry) {
         if (!References.of(copy.record()).contains(entry.id())) {
             return false;
         }

@@ -3,10 +3,10 @@ package io.ibid.core.database;
 import io.ibid.core.attachment.Attachments;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.UndeliveredSource;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.References;
-import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.image.UndeliveredBlobTable.Entry;
 import io.ibid.core.store.read.Published;
@@ -80,7 +80,7 @@ final class BlobWork implements UndeliveredSource {
     }
 
     private static boolean isInCopyOfOtherUser(Published now, Entry entry) {
-        RetainedDocuments retained = now.retained();
+        HiddenCopies retained = now.retained();
         return retained.copies(entry.document()).stream()
                 .anyMatch(copy -> copy.user() != retained.presentUser()
                         && References.of(copy.record()).contains(entry.id()));

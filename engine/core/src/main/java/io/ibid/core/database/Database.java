@@ -33,7 +33,7 @@ import io.ibid.core.store.Commit;
 import io.ibid.core.store.LocalState;
 import io.ibid.core.store.Losses;
 import io.ibid.core.store.Store;
-import io.ibid.core.store.decision.KeepingPolicy;
+import io.ibid.core.store.hidden.KeepingPolicy;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.SyncEngine;

@@ -4,7 +4,7 @@ import io.ibid.core.env.Clock;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.change.Change;
-import io.ibid.core.store.record.DeliveredKeys;
+import io.ibid.core.store.record.HiddenKeys;
 import java.util.function.LongSupplier;
 
 /**
@@ -142,7 +142,7 @@ public final class DiskReserve {
             case Change.Indexing indexing -> 1;
             default ->
                 change.sidePuts().stream()
-                        .filter(put -> !DeliveredKeys.contains(put.key())) // such a put shrinks a copy, or is tiny
+                        .filter(put -> !HiddenKeys.isOfDelivered(put.key())) // such a put shrinks a copy, or is tiny
                         .mapToLong(put -> put.value() == null ? 0 : put.value().length)
                         .sum();
         };

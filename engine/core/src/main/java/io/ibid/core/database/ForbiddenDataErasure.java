@@ -5,10 +5,10 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
-import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
-import io.ibid.core.store.record.RetainedKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 final class ForbiddenDataErasure {
     /** The tables besides the documents' own that may have held their values or the keys of their maps. */
     private static final List<Byte> TABLES =
-            List.of(Keys.INDEX_ENTRIES, RetainedKeys.TABLE, Keys.EVICTED, Keys.PARTS, Keys.PURGED);
+            List.of(Keys.INDEX_ENTRIES, HiddenKeys.TABLE, Keys.EVICTED, Keys.PARTS, Keys.PURGED);
 
     private ForbiddenDataErasure() {}
 
@@ -49,7 +49,7 @@ final class ForbiddenDataErasure {
         forEachForbidden(
                 commit,
                 login,
-                key -> RetainedDocuments.references(commit.before().retained().copies(key))
+                key -> HiddenCopies.references(commit.before().retained().copies(key))
                         .forEach(attachments::discard));
     }
 

@@ -2,14 +2,15 @@ package io.ibid.core.redelivery;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.Logs;
 import io.ibid.core.redelivery.LossMessage.Delivered;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Head;
-import io.ibid.core.store.image.DeliveredEviction;
-import io.ibid.core.store.image.DeliveredEvictions;
+import io.ibid.core.store.hidden.DeliveredEviction;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.Metadata;
@@ -65,11 +66,27 @@ final class LossInquiry {
     private int pageBytes = FIRST_PAGE_BYTES;
     private boolean hasWarned;
 
-    private sealed interface Phase {}
+    private sealed interface Phase extends CheckedPhase<Phase> {
+        @Override
+        default boolean canBecome(Phase next) {
+            return switch (next) {
+                case Idle idle -> this instanceof Idle || this instanceof Recording;
+                case Asking asking -> this instanceof Idle || this instanceof Recording;
+                case Recording recording -> this instanceof Asking;
+                case Closed closed -> true;
+            };
+        }
+    }
 
     private record Idle() implements Phase {}
 
-    private record Asking(List<Delivered> page) implements Phase {}
+    private record Asking(List<Delivered> page) implements Phase {
+        Asking {
+            if (page.isEmpty() || page.size() > LossMessage.DOCUMENTS_MAX) {
+                throw new AssertionError("an ASK cannot name " + page.size() + " documents");
+            }
+        }
+    }
 
     private record Recording() implements Phase {}
 
@@ -97,19 +114,19 @@ final class LossInquiry {
     }
 
     void close() {
-        phase = new Closed();
+        phase = phase.transitionTo(new Closed(), "loss inquiry");
     }
 
     private void askNext() {
         List<Delivered> page = nextPage();
         if (page.isEmpty()) {
-            phase = new Idle();
+            phase = phase.transitionTo(new Idle(), "loss inquiry");
             if (needsAnotherPass) {
                 needsAnotherPass = false;
                 wake();
             }
         } else {
-            phase = new Asking(page);
+            phase = phase.transitionTo(new Asking(page), "loss inquiry");
             link.send(new LossMessage.Ask(page).encode());
         }
     }
@@ -121,7 +138,7 @@ final class LossInquiry {
             Permissions login = LoginTable.presentPermissions(now.image());
             long inheritedUpTo = Metadata.inheritedUpTo(now.image().snapshot());
             unverifiable.clear();
-            new DeliveredEvictions(now.image()).forEachInDoubt(position, entry -> {
+            new HiddenCopies(now.image()).forEachInDoubt(position, entry -> {
                 position = entry.key();
                 if (isSentBySync(entry, login, now)) {
                     hasSkippedStored = true;
@@ -189,7 +206,7 @@ final class LossInquiry {
     }
 
     private void record(List<Delivered> page, List<Loss> losses) {
-        phase = new Recording();
+        phase = phase.transitionTo(new Recording(), "loss inquiry");
         if (!losses.isEmpty() && !hasWarned) {
             hasWarned = true;
             log.warn("{} See system:losses", losses.getFirst().detail());
@@ -207,9 +224,9 @@ final class LossInquiry {
     }
 
     private static Change endDoubts(Head head, List<Delivered> page, List<Loss> losses) {
-        DeliveredEvictions evictions = new DeliveredEvictions(head.newest().image());
+        HiddenCopies evictions = new HiddenCopies(head.newest().image());
         List<SidePut> puts = new ArrayList<>(head.lossPuts(losses));
-        page.forEach(document -> puts.add(evictions.doubt(document.key(), false)));
+        page.forEach(document -> puts.add(evictions.putDoubt(document.key(), null)));
         return head.localState(puts);
     }
 }

@@ -12,8 +12,9 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
-import io.ibid.core.store.decision.DeliveryStatus;
 import io.ibid.core.store.decision.RedeliveryDecision;
+import io.ibid.core.store.decision.ServerLoss;
+import io.ibid.core.store.hidden.DeliveryStatus;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.MalformedException;
@@ -46,8 +47,8 @@ public final class Redelivery implements SideChannel {
     private final Consumer<StoreId> auditBlobs;
     private final List<ServerLink> servers = new ArrayList<>();
 
-    /** The {@code intactUpTo} of each server's failed checks. Its next session may no longer show the rollback. */
-    private final Map<PeerKey, Long> unchecked = new TreeMap<>();
+    /** The loss that each server's failed checks were about. Its next session may no longer show the rollback. */
+    private final Map<PeerKey, ServerLoss> unchecked = new TreeMap<>();
 
     /**
      * @param whenRightsApplied calls back with null once the store has the present rights, or with a failure
@@ -83,18 +84,21 @@ public final class Redelivery implements SideChannel {
         if (!link.isServer()) {
             return Handler.IGNORING;
         }
+        if (servers.stream().anyMatch(each -> each.link.equals(link))) {
+            throw new AssertionError("the session with " + link.peerKey() + " opens the loss channel twice");
+        }
         ServerLink server = new ServerLink(link);
         servers.add(server);
-        server.check(RedeliveryDecision.ALL_COMMITS);
+        server.check(new ServerLoss.Intact());
         return server;
     }
 
-    /**
-     * Called when a server shows, under an unchanged store id, that it may lack this store's commits after
-     * {@code intactUpTo}.
-     */
-    public void onRollback(PeerKey server, long intactUpTo) {
-        linksTo(server).forEach(each -> each.check(intactUpTo));
+    /** Called when a server shows a loss under an unchanged store id. */
+    public void onRollback(PeerKey server, ServerLoss loss) {
+        if (loss instanceof ServerLoss.Intact) {
+            throw new AssertionError("a rollback of the server " + server + " has lost nothing");
+        }
+        linksTo(server).forEach(each -> each.check(loss));
     }
 
     private Stream<ServerLink> linksTo(PeerKey server) {
@@ -138,21 +142,21 @@ public final class Redelivery implements SideChannel {
                     return;
                 }
                 if (failure == null) {
-                    check(RedeliveryDecision.ALL_COMMITS);
+                    check(new ServerLoss.Intact());
                 } else {
                     recheck.schedule(RETRY_MS);
                 }
             });
         }
 
-        void check(long shownUpTo) {
-            Long failed = unchecked.remove(link.peerKey());
-            long intactUpTo = failed == null ? shownUpTo : Math.min(failed, shownUpTo);
+        void check(ServerLoss shown) {
+            ServerLoss failed = unchecked.remove(link.peerKey());
+            ServerLoss loss = failed == null ? shown : shown.and(failed);
             RedeliveryDecision decision =
-                    new RedeliveryDecision(link.peerKey().bytes(), link.storeId(), intactUpTo, delivery);
+                    new RedeliveryDecision(link.peerKey().bytes(), link.storeId(), loss, delivery);
             writer.submit(decision, decided -> {
                 if (decided instanceof Decided.Failed(Throwable cause)) {
-                    retry(intactUpTo, cause);
+                    retry(loss, cause);
                     return;
                 }
                 if (decision.isAuditDue()) {
@@ -171,7 +175,7 @@ public final class Redelivery implements SideChannel {
         }
 
         /** Repeats a failed check, in this session or in the next. */
-        private void retry(long intactUpTo, Throwable cause) {
+        private void retry(ServerLoss loss, Throwable cause) {
             if (cause instanceof IbidException e && e.code() == ErrorCode.STORE_CLOSED) {
                 return;
             }
@@ -182,7 +186,7 @@ public final class Redelivery implements SideChannel {
                         link.peerKey(),
                         cause.getMessage());
             }
-            unchecked.merge(link.peerKey(), intactUpTo, Math::min);
+            unchecked.merge(link.peerKey(), loss, ServerLoss::and);
             linksTo(link.peerKey()).forEach(each -> each.recheck.schedule(RETRY_MS));
         }
 

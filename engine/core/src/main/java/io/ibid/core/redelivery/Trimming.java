@@ -11,21 +11,26 @@ import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Head;
-import io.ibid.core.store.decision.KeepingPolicy;
-import io.ibid.core.store.image.DeliveredEviction;
-import io.ibid.core.store.image.DeliveredEvictions;
-import io.ibid.core.store.image.DeliveredEvictions.Totals;
+import io.ibid.core.store.hidden.DeliveredEditor;
+import io.ibid.core.store.hidden.DeliveredEviction;
+import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.HiddenCopies.Size;
+import io.ibid.core.store.hidden.KeepingPolicy;
+import io.ibid.core.store.image.Eviction;
+import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.store.record.RetainedKeys;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -33,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Drops the {@link DeliveredEvictions} that have expired or exceed the bounds, and the copies that the login may not
+ * Drops the delivered {@link HiddenCopies} that have expired or exceed the bounds, and the copies that the login may not
  * read. A worker plans each pass on a snapshot, and the plan is written in pages. Passes run one after another. Loop
  * only.
  */
@@ -127,16 +132,16 @@ public final class Trimming {
      * caller.
      */
     @RetriedOnFullHeap
-    private Totals totals() {
+    private Size totals() {
         try (Published now = published.get()) {
-            return new DeliveredEvictions(now.image()).totals();
+            return new HiddenCopies(now.image()).deliveredSize();
         } catch (IbidException unreadable) {
             log.debug("Reading the totals of the delivered evictions failed: {}", unreadable.getMessage());
-            return new Totals(1, 1);
+            return new Size(1, 1);
         }
     }
 
-    private void scheduleFor(Totals totals) {
+    private void scheduleFor(Size totals) {
         if (totals.bytes() > policy.get().bytesMax()
                 || StoreThreshold.DELIVERED_EVICTION_DOCUMENTS.isExceededBy(totals.documents())) {
             trim(Reason.BOUNDS);
@@ -167,7 +172,15 @@ public final class Trimming {
     }
 
     /** @param after null removes the entry */
-    private record Step(DeliveredEviction before, @Nullable DeliveredEviction after) {}
+    private record Step(DeliveredEviction before, @Nullable DeliveredEviction after) {
+        Step {
+            if (after != null
+                    && (after.copy().bytes() > before.copy().bytes()
+                            || !after.version().isAtMost(before.version()))) {
+                throw new AssertionError("trimming would grow " + before + " to " + after);
+            }
+        }
+    }
 
     private final class Pass {
         private final Reason reason;
@@ -197,10 +210,20 @@ public final class Trimming {
          */
         private void plan() {
             List<DeliveredEviction> stored = new ArrayList<>();
+            Set<DocumentKey> continued = new TreeSet<>();
             Permissions login;
             try (Published now = published.get()) {
-                new DeliveredEvictions(now.image()).forEach(stored::add);
-                login = LoginTable.presentPermissions(now.image());
+                Image image = now.image();
+                now.retained().forEachDelivered(stored::add);
+                for (DeliveredEviction entry : stored) {
+                    DocumentKey key = entry.key();
+                    if (entry.hasCopy()
+                            && Eviction.stubOf(image.eviction(image.collection(key.collection()), key.id()))
+                                    .continuesFrom(entry.copy().version())) {
+                        continued.add(key);
+                    }
+                }
+                login = LoginTable.presentPermissions(image);
             }
             stored.sort(Comparator.comparingLong(DeliveredEviction::evictedAtMs));
             KeepingPolicy limits = policy.get();
@@ -212,10 +235,15 @@ public final class Trimming {
             List<DeliveredEviction> after = new ArrayList<>();
             for (DeliveredEviction entry : before) {
                 DocumentKey key = entry.key();
-                boolean isOver = reason == Reason.FULL_DISK
-                        || limits.periodMs() == 0
-                        || nowMs - entry.evictedAtMs() >= limits.periodMs();
-                after.add(isOver || !login.mayRead(key.collection(), key.id()) ? entry.withoutCopy() : entry);
+                boolean mayRead = login.mayRead(key.collection(), key.id());
+                boolean isOver = limits.periodMs() == 0 || nowMs - entry.evictedAtMs() >= limits.periodMs();
+                if (reason == Reason.FULL_DISK || (reason == Reason.LOGIN && !mayRead)) {
+                    after.add(entry.withoutCopy());
+                } else if (isOver || !mayRead) {
+                    after.add(continued.contains(key) ? entry.withoutBlobs() : entry.withoutCopy());
+                } else {
+                    after.add(entry);
+                }
             }
             if (bytesOf(after) > limits.bytesMax()) {
                 long target = limits.bytesMax() - limits.bytesMax() / 4;
@@ -264,7 +292,7 @@ public final class Trimming {
 
         @RetriedOnFullHeap
         private void erase() {
-            env.offload().run(() -> env.durable().erase(List.of(new byte[] {RetainedKeys.TABLE})), this::end);
+            env.offload().run(() -> env.durable().erase(List.of(new byte[] {HiddenKeys.TABLE})), this::end);
         }
 
         private void eraseAndEnd() {
@@ -276,7 +304,9 @@ public final class Trimming {
         }
 
         private void end(@Nullable Throwable failure) {
-            passes.remove();
+            if (!equals(passes.poll())) {
+                throw new AssertionError("a pass for " + reason + " has ended that was not running");
+            }
             if (!passes.isEmpty()) {
                 passes.element().start();
             } else if (failure == null && needsAnotherPass) {
@@ -321,11 +351,11 @@ public final class Trimming {
 
     /** Skips the documents that were evicted or sent again since the plan. */
     private static Change write(Head head, List<Step> page) {
-        DeliveredEvictions evictions = new DeliveredEvictions(head.newest().image());
+        HiddenCopies evictions = new HiddenCopies(head.newest().image());
         List<SidePut> puts = new ArrayList<>();
-        DeliveredEvictions.Editor editor = evictions.edit(puts::add);
+        DeliveredEditor editor = new DeliveredEditor(head.newest().image(), puts::add);
         for (Step step : page) {
-            if (step.before.equals(evictions.get(step.before.key()))) {
+            if (step.before.equals(evictions.delivered(step.before.key()))) {
                 editor.replace(step.before.key(), step.before, step.after);
             }
         }

@@ -50,6 +50,9 @@ final class AuthorIndex {
     }
 
     private void insert(long entry) {
+        if ((int) entry < 1 || (int) entry > stores.size()) {
+            throw new AssertionError("an author names store " + (int) entry + " of " + stores.size());
+        }
         int at = wrap(fingerprintOf(entry));
         while (entries[at] != 0) {
             at = wrap(at + 1);

@@ -46,6 +46,11 @@ record DeviceHistory(List<KnownStore> stores, List<RecordedLogin> logins, long e
     DeviceHistory {
         stores = List.copyOf(stores);
         logins = List.copyOf(logins);
+        for (int i = 1; i < logins.size(); i++) {
+            if (logins.get(i - 1).user.equals(logins.get(i).user)) {
+                throw new AssertionError("two adjacent logins of a device have one user: " + logins);
+            }
+        }
     }
 
     /** Returns the name under which the source of a template is stored; empty for no template. */

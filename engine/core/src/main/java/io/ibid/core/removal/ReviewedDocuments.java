@@ -45,6 +45,9 @@ final class ReviewedDocuments {
             IncomingUnit.Deltas deltas,
             Function<List<IncomingUnit.Staged>, MergedEvents> merge,
             UnitAuthors authors) {
+        if (positions.values().stream().anyMatch(List::isEmpty)) {
+            throw new AssertionError("a document under review has no accepted delta");
+        }
         this.positions = positions;
         this.deltas = deltas;
         this.merge = merge;

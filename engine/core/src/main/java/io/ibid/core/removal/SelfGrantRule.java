@@ -91,6 +91,11 @@ final class SelfGrantRule {
             users.forEach(changes -> evaluate(changes, this::admitPermitted));
         }
         for (UserChanges changes : users) {
+            if (!changes.written.containsAll(changes.pending)
+                    || !Collections.disjoint(changes.pending, changes.admitted)) {
+                throw new AssertionError("user " + changes.user() + " has written " + changes.written + ", of which "
+                        + changes.pending + " are forbidden and " + changes.admitted + " are admitted");
+            }
             changes.pending.forEach(key ->
                     forbidden.computeIfAbsent(key, absent -> new ArrayList<>()).add(changes.author));
         }

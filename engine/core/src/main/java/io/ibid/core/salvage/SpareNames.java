@@ -10,8 +10,8 @@ import io.ibid.core.storage.file.OpenFile;
 import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.store.check.DamagedTables;
 import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
-import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.io.IOException;
@@ -175,7 +175,7 @@ public final class SpareNames {
         if (user != formerUser
                 && LoginTable.user(tables.snapshot(), formerUser) != null
                 && tables.mayHaveLost(Keys.DOCUMENTS)
-                && tables.mayHaveLost(RetainedKeys.TABLE)) {
+                && tables.mayHaveLost(HiddenKeys.TABLE)) {
             LoginTable.presentNumber(formerUser).writeTo(tables.batch(), 0);
             LoginTable.putLostChange(user).writeTo(tables.batch(), headCommit);
             tables.endStep();

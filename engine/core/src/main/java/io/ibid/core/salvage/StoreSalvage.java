@@ -20,8 +20,8 @@ import io.ibid.core.store.image.LostCommits.LostRange;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
-import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.sync.setaside.SetAside;
 import io.ibid.core.sync.setaside.SetAsideList;
@@ -153,7 +153,7 @@ public final class StoreSalvage {
     /** The change index names each lost document, unless it is damaged too. Nothing names a lost retained copy. */
     private static boolean mayHaveLostWork(DamagedTables tables) {
         return (tables.mayHaveLost(Keys.DOCUMENTS) && tables.mayHaveLost(Keys.CHANGES))
-                || tables.mayHaveLost(RetainedKeys.TABLE)
+                || tables.mayHaveLost(HiddenKeys.TABLE)
                 || LossTable.rows(tables.snapshot()).stream().anyMatch(LossTable::namesDamagedWork);
     }
 

@@ -11,6 +11,7 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.Damage;
 import io.ibid.core.store.change.Parts;
 import io.ibid.core.store.decision.GeneratedId;
+import io.ibid.core.store.hidden.HiddenCopyMigration;
 import io.ibid.core.store.image.FeedSet;
 import io.ibid.core.store.image.FormerIdentities;
 import io.ibid.core.store.image.Image;
@@ -58,7 +59,37 @@ record Opening(Names names, Image image, long lease, boolean hasNewMarker) {
             // The writes of a killed process may not be durable yet. Readers may see them only after an fsync.
             storage.sync();
         }
-        return read(storage, writesMarker);
+        return migrate(storage, writesMarker);
+    }
+
+    /** Reads the store after converting its hidden copies. If the disk is full, the next opening converts the rest. */
+    private static Opening migrate(Storage storage, boolean hasNewMarker) {
+        while (true) {
+            Opening opened = read(storage, hasNewMarker);
+            Batch page;
+            try {
+                page = HiddenCopyMigration.nextPage(opened.image);
+            } catch (RuntimeException | Error e) {
+                opened.image.snapshot().close();
+                throw e;
+            }
+            if (page.isEmpty()) {
+                return opened;
+            }
+            opened.image.snapshot().close();
+            try {
+                storage.write(page);
+                storage.sync();
+            } catch (IbidException e) {
+                if (e.code() != ErrorCode.STORE_BACKEND) {
+                    throw e;
+                }
+                LOG.warn(
+                        "Converting the copies of delivered documents failed, and is retried at the next opening: {}",
+                        e.getMessage());
+                return read(storage, hasNewMarker);
+            }
+        }
     }
 
     /** Reads a store, and writes only to complete an interrupted change. Returns null if the storage is empty. */

@@ -20,6 +20,7 @@
  * <li>{@code decision} decides a write.
  * <li>{@code change} applies it.
  * <li>{@code read} serves the reads of statements.
+ * <li>{@code hidden} keeps the copies of evicted documents.
  * <li>{@code image} reads the state after one batch, table by table.
  * <li>{@code record} encodes a document and its key.
  * </ul>

@@ -1,5 +1,7 @@
 package io.ibid.core.threshold;
 
+import io.ibid.core.sync.reconcile.Range;
+
 /** Thresholds of documents, transactions, commits, change feeds and the replicated log. */
 public enum StoreThreshold implements Threshold {
     // ---- documents
@@ -45,10 +47,8 @@ public enum StoreThreshold implements Threshold {
     SUSPENSION_MS(Range.limit(2_000)),
     /** With more actors in memory, each write moves half as many into the archive on disk. */
     RESIDENT_ACTORS(Range.tunable(4_096, 2, 8)),
-    /** The largest evicted document of which a stub keeps a copy. */
-    STUB_COPY_BYTES(Range.limit(1 << 20)),
-    /** How long after the store's last write of a document its stub keeps a copy. */
-    STUB_COPY_MS(Range.limit(35 * 24 * 3_600_000L)),
+    /** The largest evicted document from whose hidden copy the next write continues. */
+    CONTINUED_COPY_BYTES(Range.limit(1 << 20)),
 
     // ---- transactions
 

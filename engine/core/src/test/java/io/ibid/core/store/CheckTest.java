@@ -24,9 +24,9 @@ import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.FeedKeys;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.RecordFlags;
-import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
@@ -154,7 +154,7 @@ class CheckTest {
     void a_sound_store_has_no_findings() {
         assertThat(check(reopened())).isEmpty();
         for (byte table : Keys.TABLES) {
-            if (table == Keys.PARTS || table == RetainedKeys.TABLE) {
+            if (table == Keys.PARTS || table == HiddenKeys.TABLE) {
                 continue; // filled only while a change or an eviction is in flight
             }
             if (table == Keys.LOCAL_STATE || table == FeedKeys.TABLE) {

@@ -74,7 +74,7 @@ class EvictionTest {
             Actor first = store.actor(store.author());
             long own = store.record("x").vv().get(first);
             store.evict("x");
-            assertThat(eviction(store, "x")).isEqualTo(new Eviction(3, new Stub(own, null, null)));
+            assertThat(eviction(store, "x")).isEqualTo(new Eviction(3, new Stub(own, null)));
 
             store.upsert("{\"_id\":\"x\",\"a\":1}");
             store.update("x", set("a", "2"));

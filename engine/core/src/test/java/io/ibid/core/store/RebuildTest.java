@@ -12,8 +12,8 @@ import io.ibid.core.store.check.SalvageReport;
 import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
-import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -126,7 +126,7 @@ class RebuildTest {
         for (byte table : List.of(
                 Keys.ATTACHMENTS,
                 Keys.DOCUMENTS,
-                RetainedKeys.TABLE,
+                HiddenKeys.TABLE,
                 Keys.CHANGES,
                 Keys.TOMBSTONES,
                 Keys.INDEX_ENTRIES)) {

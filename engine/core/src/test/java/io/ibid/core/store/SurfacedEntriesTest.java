@@ -11,9 +11,9 @@ import io.ibid.core.store.check.Check;
 import io.ibid.core.store.check.SalvageReport;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.image.LossTable;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.RecordFlags;
-import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,7 +33,7 @@ class SurfacedEntriesTest {
     private static final int STEPS_MAX = Boolean.getBoolean("ibid.long") ? 5 : 4;
     private static final String ID = "x";
     private static final byte[] RECORD = Keys.document(1, TestStore.id(ID));
-    private static final byte[] COPY = RetainedKeys.copy(0, 1, TestStore.id(ID));
+    private static final byte[] COPY = HiddenKeys.copy(0, 1, TestStore.id(ID));
 
     private final List<String> faults = new ArrayList<>();
     private int salvages;

@@ -15,7 +15,7 @@ import io.ibid.core.mesh.ConnectionChooser;
 import io.ibid.core.redelivery.Trimming;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
-import io.ibid.core.store.decision.KeepingPolicy;
+import io.ibid.core.store.hidden.KeepingPolicy;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;

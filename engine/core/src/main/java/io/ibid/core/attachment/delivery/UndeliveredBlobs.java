@@ -10,12 +10,12 @@ import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Head;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.ReferenceTrust.Reference;
 import io.ibid.core.store.image.References;
-import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.image.UndeliveredBlobTable.Entry;
@@ -240,12 +240,12 @@ final class UndeliveredBlobs {
         if (References.of(stored).contains(id)) {
             return true;
         }
-        RetainedDocuments retained = now.retained();
+        HiddenCopies retained = now.retained();
         if (References.of(retained.get(document)).contains(id)) {
             return destinations.isUserPresent(now)
                     && (destinations.mayRead(now, document) || new OwnValues(now).hasToken(document, id));
         }
-        if (RetainedDocuments.references(retained.copies(document)).contains(id)) {
+        if (HiddenCopies.references(retained.copies(document)).contains(id)) {
             return false;
         }
         return stored != null || (destinations.mayRead(now, document) && !retained.isOnlyOfOtherUsers(document));

@@ -9,8 +9,8 @@ import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
-import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ public final class BlobSalvage {
                 Keys.attachments(Keys.BLOB_CONTENT),
                 Keys.attachments(Keys.REFERENCE),
                 Keys.attachments(Keys.UNDELIVERED_BY_CONTENT),
-                RetainedKeys.prefix(RetainedKeys.REFERENCE))) {
+                HiddenKeys.prefix(HiddenKeys.REFERENCE))) {
             tables.forEach(prefix, (key, value) -> adoptIfHeadless(BlobTable.idOf(key)));
             tables.endStep();
         }

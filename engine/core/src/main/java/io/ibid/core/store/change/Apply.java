@@ -20,6 +20,8 @@ import io.ibid.core.crdt.UndoActors;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Logs;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.HiddenCopyWriter;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.EvictedVersion;
@@ -30,10 +32,10 @@ import io.ibid.core.store.image.LossTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.PurgeRecords;
 import io.ibid.core.store.image.ReferenceTrust;
-import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.image.Stub;
+import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Encoded;
@@ -83,8 +85,7 @@ public final class Apply {
     private final int knownActors;
     private final FeedWriter feeds;
     private final TableWriter tables;
-    private final RetainedWriter retained;
-    private final DeliveredWriter delivered;
+    private final HiddenCopyWriter retained;
     private final PurgeRecords purgeRecords;
     private final List<Touch> touched = new ArrayList<>();
 
@@ -111,8 +112,8 @@ public final class Apply {
                 !(change instanceof Change.Unit unit) || unit.unit().reception().trustsReferences();
         this.feeds = new FeedWriter(base, batch, commit, change);
         this.tables = new TableWriter(base, batch, feeds, commit, change.node(), author, trustsReferences);
-        this.retained = new RetainedWriter(base, batch, commit);
-        this.delivered = new DeliveredWriter(base, batch, commit, change);
+        this.retained =
+                new HiddenCopyWriter(base, batch, commit, copy -> writer.encode(copy, Arrivals.PENDING, change.hlc()));
         this.purgeRecords = new PurgeRecords(base);
     }
 
@@ -172,7 +173,10 @@ public final class Apply {
 
     private Applied run(ChangeWrite output) {
         switch (change) {
-            case Change.Local local -> local.documents().forEach(this::document);
+            case Change.Local local -> {
+                UndeliveredBlobTable.removedBy(local.sidePuts()).forEach(retained::giveUp);
+                local.documents().forEach(this::document);
+            }
             case Change.Unit unit -> {
                 if (unit.makesCommit()) {
                     output.begin(unit.unit());
@@ -200,7 +204,6 @@ public final class Apply {
         }
         tables.finish();
         retained.finish();
-        delivered.finish();
         return new Applied(
                 batch,
                 head,
@@ -229,9 +232,7 @@ public final class Apply {
         for (DocumentKey reported : reap.evictions()) {
             tables.removeEviction(tables.collection(reported.collection()), reported);
         }
-        for (DocumentKey expired : reap.copies()) {
-            tables.dropCopy(tables.collection(expired.collection()), expired.id());
-        }
+
         CommitChain.drop(batch, base.snapshot(), reap.chainFrom());
     }
 
@@ -256,15 +257,13 @@ public final class Apply {
                 Record record = base.record(evict.key());
                 if (record != null || evict.retained() != null || retained.hasReleased(evict.key())) {
                     evict(collection, evict.key(), record, evict.stub());
-                } else if (evict.stub().copy() == null) {
-                    tables.dropCopy(collection, evict.key().id());
                 }
                 retain(evict);
                 recordVersion(collection, evict);
             }
             case Change.Release release -> release(collection, release);
             case Change.Redeliver(DocumentKey key) -> {
-                retained.retain(key, writer.encode(delivered.take(key), Arrivals.PENDING, change.hlc()));
+                retained.redeliver(key);
                 evicts = true;
             }
             case Change.Write write -> {
@@ -291,18 +290,17 @@ public final class Apply {
     /** Remote peers assume that we hold the copy that we sent them, so dropping it counts as another eviction. */
     private void release(int collection, Change.Release release) {
         DocumentKey key = release.key();
-        List<RetainedDocuments.Copy> copies = retained.release(key, release.users());
+        List<HiddenCopies.Copy> copies = retained.release(key, release.users());
         if (copies.isEmpty()) {
             return;
         }
         if (release.keep() != null) {
-            delivered.keep(
-                    key, copies.stream().map(RetainedDocuments.Copy::record).toList(), release.keep());
+            retained.keep(key, copies.stream().map(HiddenCopies.Copy::record).toList(), release.keep());
         }
         Record record = base.record(key);
         if (record == null) {
-            Set<AttachmentId> dropped = RetainedDocuments.references(copies);
-            dropped.removeAll(RetainedDocuments.references(retained.copies(key)));
+            Set<AttachmentId> dropped = HiddenCopies.references(copies);
+            dropped.removeAll(HiddenCopies.references(retained.copies(key)));
             ReferenceTrust.write(base, batch, key, dropped, Collections.emptySet(), true);
         }
         if (!release.isAlone()) {
@@ -334,7 +332,7 @@ public final class Apply {
 
     private void retain(Change.@Nullable Evict evict) {
         if (evict != null && evict.keep() != null) {
-            delivered.keep(evict.key(), List.of(Objects.requireNonNull(base.record(evict.key()))), evict.keep());
+            retained.keepEvicted(Objects.requireNonNull(base.record(evict.key())), evict.keep());
             evicts = true;
         }
         if (evict != null && evict.retained() != null) {

@@ -2,6 +2,7 @@ package io.ibid.core.store.change;
 
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Mistake;
+import io.ibid.core.store.hidden.KeptEviction;
 import io.ibid.core.store.image.IndexStep;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
@@ -138,7 +139,6 @@ public sealed interface Change extends Proposal {
      *
      * @param tombstones the tombstones to purge, each with the stub that it leaves
      * @param evictions documents whose eviction has been reported to every remote peer
-     * @param copies documents whose stub drops its copy
      * @param sidePuts the removals of expired purge records and evicted versions
      * @param chainFrom the first commit that the commit chain keeps
      */
@@ -146,7 +146,7 @@ public sealed interface Change extends Proposal {
             long hlc,
             List<Evict> tombstones,
             List<DocumentKey> evictions,
-            List<DocumentKey> copies,
+
             List<SidePut> sidePuts,
             long chainFrom,
             NodeEffects node)
@@ -154,7 +154,7 @@ public sealed interface Change extends Proposal {
         public Reap {
             tombstones = List.copyOf(tombstones);
             evictions = List.copyOf(evictions);
-            copies = List.copyOf(copies);
+
             sidePuts = List.copyOf(sidePuts);
         }
     }
@@ -250,7 +250,7 @@ public sealed interface Change extends Proposal {
             DocumentKey key,
             Stub stub,
             @Nullable Edited retained,
-            @Nullable Keep keep) implements DocumentChange {
+            @Nullable KeptEviction keep) implements DocumentChange {
         public Evict(DocumentKey key, Stub stub, @Nullable Edited retained) {
             this(key, stub, retained, null);
         }
@@ -271,14 +271,7 @@ public sealed interface Change extends Proposal {
             DocumentKey key,
             List<Integer> users,
             boolean isAlone,
-            @Nullable Keep keep) implements DocumentChange {}
-
-    /**
-     * Records a version that leaves this node as a {@link io.ibid.core.store.image.DeliveredEviction}.
-     *
-     * @param commit a server has the version if its resume token has reached this commit
-     */
-    record Keep(long wallMs, long commit, boolean hasCopy) {}
+            @Nullable KeptEviction keep) implements DocumentChange {}
 
     /** Makes the copy of a delivered eviction a retained copy of the present user. */
     record Redeliver(DocumentKey key) implements DocumentChange {}

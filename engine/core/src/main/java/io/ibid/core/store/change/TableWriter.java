@@ -5,6 +5,7 @@ import io.ibid.core.crdt.ManyWriters;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.FirstArrivalTable;
@@ -15,7 +16,6 @@ import io.ibid.core.store.image.IndexTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
-import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.image.UndeliveredBlobTable;
@@ -173,7 +173,7 @@ final class TableWriter {
                 now.stream().filter(id -> !old.contains(id)).forEach(newReferences::add);
             }
             // An evicted document that comes back continues its retained copy.
-            Set<AttachmentId> known = before == null ? References.of(new RetainedDocuments(base).get(key)) : old;
+            Set<AttachmentId> known = before == null ? References.of(new HiddenCopies(base).get(key)) : old;
             ReferenceTrust.write(base, batch, key, known, now, trustsReferences);
         }
     }
@@ -270,18 +270,6 @@ final class TableWriter {
         }
     }
 
-    /** Removes the copy that the document's stub keeps. */
-    void dropCopy(int collection, DocumentId id) {
-        Eviction before = base.eviction(collection, id);
-        if (before != null) {
-            put(
-                    collection,
-                    id,
-                    before,
-                    new Eviction(before.commit(), before.stub().withCopy(null)));
-        }
-    }
-
     /** Replaces an entry of the table of evictions. Both entries refer to the epoch in which the change was decided. */
     private void put(int collection, DocumentId id, @Nullable Eviction before, Eviction after) {
         byte[] key = Keys.evicted(collection, id);
@@ -298,7 +286,9 @@ final class TableWriter {
 
     private Eviction inThisEpoch(Eviction eviction) {
         return node.startsEpoch()
-                ? new Eviction(eviction.commit(), eviction.stub().inNextEpoch())
+                ? new Eviction(
+                        eviction.commit(),
+                        eviction.stub().inNextEpoch(base.head().hlc()))
                 : eviction;
     }
 

@@ -4,6 +4,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.FeedSet;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.IndexTable;
@@ -11,11 +12,10 @@ import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.Recent;
-import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.record.Corruption;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Names;
-import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.threshold.DiskThreshold;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +73,7 @@ public final class Check {
                 image.tokens();
                 image.acknowledgements();
                 LoginTable.users(image);
-                new RetainedDocuments(image).sizes();
+                new HiddenCopies(image).sizes();
             });
         }
     }
@@ -128,8 +128,8 @@ public final class Check {
         table(Keys.EVICTED, "evicted", index::evicted);
         table(Keys.TOMBSTONES, "tombstones", index::tombstone);
         table(Keys.PURGED, "purge records", index::purged);
-        RetainedCheck retained = new RetainedCheck(this, image);
-        table(RetainedKeys.TABLE, RetainedCheck.TABLE, retained::entry);
+        HiddenCopyCheck retained = new HiddenCopyCheck(this, image);
+        table(HiddenKeys.TABLE, HiddenCopyCheck.TABLE, retained::entry);
         retained.finish();
 
         ChainCheck chain = new ChainCheck(this, image);

@@ -11,8 +11,8 @@ import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.LossTable;
 import io.ibid.core.store.record.Corruption;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
-import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.threshold.DiskThreshold;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -117,7 +117,7 @@ public final class DamagedTables implements AutoCloseable {
         return table == Keys.CHANGES
                 || table == Keys.TOMBSTONES
                 || table == Keys.INDEX_ENTRIES
-                || table == RetainedKeys.TABLE
+                || table == HiddenKeys.TABLE
                 || (table == Keys.ATTACHMENTS && key.length > 1 && key[1] == Keys.REFERENCE);
     }
 

@@ -1,19 +1,19 @@
 package io.ibid.core.store.check;
 
 import io.ibid.core.storage.Batch;
+import io.ibid.core.store.hidden.HiddenCopies.Size;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.IndexTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.References;
-import io.ibid.core.store.image.RetainedDocuments.Size;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.Corruption;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordFlags;
-import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.DocumentId;
 import java.util.Collections;
@@ -48,12 +48,12 @@ final class DocumentRebuild {
     /** Returns how many documents exist afterwards. */
     long run() {
         tables.forEach(new byte[] {Keys.DOCUMENTS}, this::document);
-        tables.forEach(RetainedKeys.prefix(RetainedKeys.COPY), this::retained);
-        tables.forEach(RetainedKeys.prefix(RetainedKeys.USER_COPY), this::retained);
-        tables.clear(RetainedKeys.prefix(RetainedKeys.SIZE));
+        tables.forEach(HiddenKeys.prefix(HiddenKeys.COPY), this::retained);
+        tables.forEach(HiddenKeys.prefix(HiddenKeys.USER_COPY), this::retained);
+        tables.clear(HiddenKeys.prefix(HiddenKeys.SIZE));
         tables.endStep();
         tables.forEach(new byte[] {Keys.EVICTED}, this::eviction);
-        retainedSizes.forEach((collection, size) -> tables.batch().put(RetainedKeys.size(collection), size.encode()));
+        retainedSizes.forEach((collection, size) -> tables.batch().put(HiddenKeys.size(collection), size.encode()));
         counts.forEach((collection, count) -> tables.batch().put(Keys.meta(Keys.COUNT, collection), count.encode()));
         tables.batch().put(Keys.meta(Keys.EVICTIONS), Metadata.number(evictions));
         return counts.values().stream().mapToLong(Metadata.Count::existing).sum();
@@ -109,14 +109,14 @@ final class DocumentRebuild {
 
     /** Rebuilds the entries of a retained copy: an evicted document with changes that no remote peer has yet. */
     private void retained(byte[] key, byte[] value) {
-        Owner owner = Owner.read(image, new ByteReader(key, RetainedKeys.documentOffset(key), key.length));
+        Owner owner = Owner.read(image, new ByteReader(key, HiddenKeys.documentOffset(key), key.length));
         Record copy = sound(owner, key, value, "dropped the unsynced changes of the evicted document");
         if (copy != null) {
             Batch derived = new Batch();
-            derived.put(RetainedKeys.order(copy.commit(), owner.collection(), copy.id()), new byte[0]);
+            derived.put(HiddenKeys.order(copy.commit(), owner.collection(), copy.id()), new byte[0]);
             References.write(
                     derived,
-                    content -> RetainedKeys.reference(content, owner.collection(), copy.id()),
+                    content -> HiddenKeys.reference(HiddenKeys.REFERENCE, content, owner.collection(), copy.id()),
                     Collections.emptySet(),
                     References.of(copy));
             tables.ensure(derived);
@@ -131,7 +131,7 @@ final class DocumentRebuild {
             return Record.read(image.names(), key, owner.key(), value);
         }
         tables.batch().remove(key);
-        tables.lose(owner.loss(what, problem).withUndelivered(key[0] == RetainedKeys.TABLE ? Boolean.TRUE : null));
+        tables.lose(owner.loss(what, problem).withUndelivered(key[0] == HiddenKeys.TABLE ? Boolean.TRUE : null));
         rescue(owner, key, value);
         return null;
     }

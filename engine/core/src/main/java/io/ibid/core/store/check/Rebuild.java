@@ -16,8 +16,8 @@ import io.ibid.core.store.image.SetTable;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.FeedKeys;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
-import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.value.ByteReader;
 import java.util.Arrays;
 import java.util.List;
@@ -56,8 +56,8 @@ public final class Rebuild {
      */
     public static long version(byte[] key, byte[] value) {
         boolean isRecord = begins(key, Keys.DOCUMENTS)
-                || begins(key, RetainedKeys.TABLE, RetainedKeys.COPY)
-                || begins(key, RetainedKeys.TABLE, RetainedKeys.USER_COPY);
+                || begins(key, HiddenKeys.TABLE, HiddenKeys.COPY)
+                || begins(key, HiddenKeys.TABLE, HiddenKeys.USER_COPY);
         boolean hasCommit = isRecord || begins(key, Keys.EVICTED) || begins(key, Keys.META, Keys.HEAD);
         int at = isRecord ? 1 : 0; // behind the flags
         try {
@@ -92,7 +92,7 @@ public final class Rebuild {
         tables.endStep();
         long[] newest = {storedHead().commit()};
         if (newest[0] == 0 || unfinished != null || tables.mayHaveLost(Keys.META)) {
-            for (byte table : List.of(Keys.DOCUMENTS, Keys.EVICTED, RetainedKeys.TABLE)) {
+            for (byte table : List.of(Keys.DOCUMENTS, Keys.EVICTED, HiddenKeys.TABLE)) {
                 tables.forEach(
                         new byte[] {table}, (key, value) -> newest[0] = Math.max(newest[0], version(key, value)));
             }
@@ -142,8 +142,8 @@ public final class Rebuild {
                 tables.batch().remove(key);
             }
         });
-        tables.forEach(new byte[] {RetainedKeys.TABLE}, (key, value) -> {
-            if (key.length < 2 || key[1] > RetainedKeys.SUSPENSION) {
+        tables.forEach(new byte[] {HiddenKeys.TABLE}, (key, value) -> {
+            if (key.length < 2 || HiddenKeys.isOfDelivered(key)) {
                 tables.batch().remove(key); // it holds no undelivered work
             }
         });

@@ -6,9 +6,9 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.Stub;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.RecordFlags;
-import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.value.ByteReader;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +34,9 @@ final class StaleRecords {
     }
 
     void drop() {
-        if (tables.mayHaveLost(RetainedKeys.TABLE)) {
+        if (tables.mayHaveLost(HiddenKeys.TABLE)) {
             List<LoginTable.User> users = LoginTable.users(image);
-            tables.forEach(RetainedKeys.prefix(RetainedKeys.ORDER), (key, value) -> retained(key, users));
+            tables.forEach(HiddenKeys.prefix(HiddenKeys.ORDER), (key, value) -> retained(key, users));
         }
         tables.forEach(new byte[] {Keys.CHANGES}, this::change);
         tables.endStep();
@@ -49,17 +49,17 @@ final class StaleRecords {
     private void retained(byte[] orderKey, List<LoginTable.User> users) {
         Owner owner = Owner.read(image, Keys.reader(orderKey).skip(1 + Long.BYTES));
         long commit = Keys.reader(orderKey).skip(1).fixed64();
-        long kept = storedVersion(
-                RetainedKeys.copy(0, owner.collection(), owner.key().id()));
+        long kept =
+                storedVersion(HiddenKeys.copy(0, owner.collection(), owner.key().id()));
         Loss loss =
                 owner.loss("lost unsynced changes of the evicted document", "").withUndelivered(true);
         for (LoginTable.User user : users) {
             kept = Math.max(
                     kept,
-                    storedVersion(RetainedKeys.copy(
+                    storedVersion(HiddenKeys.copy(
                             user.number(), owner.collection(), owner.key().id())));
             if (tables.snapshot()
-                            .get(RetainedKeys.suspension(
+                            .get(HiddenKeys.suspension(
                                     user.number(),
                                     owner.collection(),
                                     owner.key().id()))

@@ -2,6 +2,7 @@ package io.ibid.core.store.decision;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.LocalSeed;
+import io.ibid.core.store.hidden.DeliveryStatus;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.ChangeValue;

@@ -8,6 +8,10 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.DocumentBounds;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.hidden.DeliveryStatus;
+import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.Suspension;
+import io.ibid.core.store.hidden.WriteRightsHistory;
 import io.ibid.core.store.image.Absences;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
@@ -15,11 +19,8 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.LoginTable.ReadRules;
 import io.ibid.core.store.image.LoginTable.User;
-import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.SetTable;
 import io.ibid.core.store.image.SidePut;
-import io.ibid.core.store.image.Stubs;
-import io.ibid.core.store.image.Suspension;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -215,19 +216,14 @@ public final class LoginDecision {
         Transaction transaction = transaction(head);
         hideWork(head, transaction, leftAt);
         ForbiddenSeeds.find(head.newest(), delivery, permissions, leftAt).forEach(transaction::keepSeedLocal);
-        Stubs.forEachWithCopy(image, key -> {
-            if (!permissions.mayRead(key.collection(), key.id())) {
-                transaction.dropStubCopy(key); // an INSERT of this id would show the copy's values
-            }
-        });
+
         int number = chooseNumber(image, former, puts);
         puts.add(user(number, loggedOutAt).put());
         puts.addAll(sets.forNextUser(image, number));
         puts.add(LoginTable.presentNumber(number));
         puts.add(LoginTable.presentSince(leftAt));
         puts.add(Absences.of(image, former.number()).leaving(head.commitId()).put(former.number()));
-        Absences absences =
-                new RetainedDocuments(image).hasCopies(number) ? Absences.of(image, number) : Absences.ALWAYS;
+        Absences absences = new HiddenCopies(image).hasCopies(number) ? Absences.of(image, number) : Absences.ALWAYS;
         puts.add(absences.returning(leftAt).put(number));
         // A sweep is needed even under equal rules, because the former user may have written documents that these rules
         // do not let anybody read.
@@ -271,7 +267,7 @@ public final class LoginDecision {
 
     /** @param leftAt the former user's last commit */
     private void hideWork(Head head, Transaction transaction, long leftAt) {
-        RetainedDocuments retained = head.newest().retained();
+        HiddenCopies retained = head.newest().retained();
         retained.forEachCopy(retained.presentUser(), copy -> {
             transaction.suspendCopy(copy, retained.suspension(retained.presentUser(), copy.key()));
             return true;
@@ -287,7 +283,7 @@ public final class LoginDecision {
 
     /** Returns the number of a returning user, or else a free number. Removes the other users who have no copy left. */
     private int chooseNumber(Image image, User former, List<SidePut> puts) {
-        RetainedDocuments retained = new RetainedDocuments(image);
+        HiddenCopies retained = new HiddenCopies(image);
         SortedSet<Integer> taken = new TreeSet<>(List.of(former.number()));
         List<Integer> removed = new ArrayList<>();
         int number = -1;
@@ -457,7 +453,7 @@ public final class LoginDecision {
         /** Returns {@link Change#NOTHING} if no document is left. */
         public Change step(Head head) {
             Image image = head.image();
-            RetainedDocuments retained = new RetainedDocuments(image);
+            HiddenCopies retained = new HiddenCopies(image);
             int user = retained.presentUser();
             // A gain that is not stored yet would leave no loss to sweep after a crash.
             Permissions recorded = LoginTable.presentPermissions(image);

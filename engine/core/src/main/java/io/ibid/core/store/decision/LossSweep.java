@@ -4,6 +4,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.SetMembers;
 import io.ibid.core.query.SetCondition;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.hidden.DeliveryStatus;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.Image;

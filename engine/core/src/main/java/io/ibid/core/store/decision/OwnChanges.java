@@ -6,6 +6,7 @@ import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.hidden.DeliveryStatus;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.ChangeValue;

@@ -167,6 +167,6 @@ final class Pending {
 
     /** Returns the document's stub with what the transaction has written. */
     Stub stubAfterWrite(Author epochAuthor) {
-        return dot == null ? stub() : stub().afterWrite(before(), epochAuthor);
+        return dot == null ? stub() : stub().afterWrite(before(), dot.actor(), epochAuthor);
     }
 }

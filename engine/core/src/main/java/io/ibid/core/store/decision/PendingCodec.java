@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Edited;
+import io.ibid.core.store.hidden.KeptEviction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.DocumentKey;
@@ -33,7 +34,7 @@ final class PendingCodec {
         Dot dot = pending.dot();
         Encoded encoded = pending.encoded();
         Edited retained = evicted == null ? null : evicted.retained();
-        Change.Keep keep = evicted == null ? null : evicted.keep();
+        KeptEviction keep = evicted == null ? null : evicted.keep();
         ByteWriter head = new ByteWriter();
         head.u8((pending.isChanged() ? CHANGED : 0)
                 | (evicted == null ? 0 : EVICTED)
@@ -50,7 +51,7 @@ final class PendingCodec {
             tail.bytes(retained.encoded().body());
         }
         if (keep != null) {
-            tail.zigzag(keep.wallMs()).varint(keep.commit()).u8(keep.hasCopy() ? 1 : 0);
+            keep.write(tail);
         }
         tail.varint(pending.savepoint);
         if (evicted != null) {
@@ -89,7 +90,7 @@ final class PendingCodec {
         int flags = in.u8();
         Encoded encoded = (flags & ENCODED) == 0 ? null : encoded(in);
         Edited retained = (flags & RETAINED) == 0 ? null : new Edited(key, image, null, encoded(in));
-        Change.Keep keep = (flags & KEPT) == 0 ? null : new Change.Keep(in.zigzag(), in.varint(), in.u8() != 0);
+        KeptEviction keep = (flags & KEPT) == 0 ? null : KeptEviction.read(in);
         int savepoint = in.varint(Integer.MAX_VALUE);
         Change.Evict evicted = (flags & EVICTED) == 0
                 ? null

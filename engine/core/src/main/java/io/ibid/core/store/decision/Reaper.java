@@ -112,12 +112,12 @@ public final class Reaper {
         Epochs epochs = new Epochs(head, image.identity().epoch());
         List<Change.Evict> tombstones = new ArrayList<>();
         List<DocumentKey> evictions = new ArrayList<>();
-        List<DocumentKey> copies = new ArrayList<>();
+
         List<SidePut> removals = new ArrayList<>();
         if (nextTombstone != null) {
             nextTombstone = expired(head, guard, nextTombstone, epochs, tombstones);
         } else if (nextEviction != null) {
-            nextEviction = reportedEvictions(head, nextEviction, epochs, evictions, copies);
+            nextEviction = reportedEvictions(head, nextEviction, epochs, evictions);
         } else if (nextPurgeRecord != null) {
             nextPurgeRecord = expiredPurgeRecords(head, nextPurgeRecord, removals);
         }
@@ -127,21 +127,10 @@ public final class Reaper {
         long chainFrom = Math.max(0, head.commitId() - Math.max(CommitChain.BLOCK, rule.chainCommitsKept));
         boolean dropsChain = StoreThreshold.KEPT_CHAIN_COMMITS.observe(
                 CommitChain.first(image.snapshot(), head.commitId()) + CommitChain.BLOCK <= chainFrom);
-        return tombstones.isEmpty()
-                        && evictions.isEmpty()
-                        && copies.isEmpty()
-                        && removals.isEmpty()
-                        && !dropsChain
-                        && !epochs.hasEnded()
+        return tombstones.isEmpty() && evictions.isEmpty() && removals.isEmpty() && !dropsChain && !epochs.hasEnded()
                 ? Change.NOTHING
                 : new Change.Reap(
-                        head.lastTime(),
-                        tombstones,
-                        evictions,
-                        copies,
-                        removals,
-                        chainFrom,
-                        head.effects(epochs.epoch));
+                        head.lastTime(), tombstones, evictions, removals, chainFrom, head.effects(epochs.epoch));
     }
 
     /** Collects expired tombstones. Returns the key at which the next step resumes, or null at the end. */
@@ -176,8 +165,7 @@ public final class Reaper {
                 if (guard.mayPurge(key, record.commit())) {
                     Stub stub = Eviction.stubOf(image.eviction(image.collection(key.collection()), key.id()))
                             .afterRemoval(
-                                    record.vv(), head.author(image.identity().epoch()), head.opening())
-                            .withCopy(null);
+                                    record.vv(), head.author(image.identity().epoch()), head.opening());
                     epochs.stub(stub.ownHlc());
                     tombstones.add(new Change.Evict(key, stub));
                 }
@@ -186,8 +174,7 @@ public final class Reaper {
         return null;
     }
 
-    private byte @Nullable [] reportedEvictions(
-            Head head, byte[] from, Epochs epochs, List<DocumentKey> evictions, List<DocumentKey> copies) {
+    private byte @Nullable [] reportedEvictions(Head head, byte[] from, Epochs epochs, List<DocumentKey> evictions) {
         Image image = head.image();
         long reported = Long.MAX_VALUE;
         for (Token token : image.tokens().values()) {
@@ -204,10 +191,6 @@ public final class Reaper {
                 epochs.endIfOld(stub);
                 if (eviction.commit() > 0 && eviction.commit() <= reported && stub.ownHlc() == 0) {
                     evictions.add(image.documentKey(cursor.key(), 1));
-                } else if (stub.copy() != null
-                        && StoreThreshold.STUB_COPY_MS.isExceededBy(
-                                head.wallMs() - HybridClock.milliseconds(stub.ownHlc()))) {
-                    copies.add(image.documentKey(cursor.key(), 1));
                 }
             }
         }

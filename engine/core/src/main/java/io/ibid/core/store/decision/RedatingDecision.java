@@ -11,8 +11,8 @@ import io.ibid.core.crdt.Redating;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Edited;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.Image;
-import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -37,14 +37,14 @@ import org.jspecify.annotations.Nullable;
 public final class RedatingDecision {
     private final Head head;
     private final Image image;
-    private final RetainedDocuments retained;
+    private final HiddenCopies retained;
     private final RecordWriter writer;
     private final Predicate<Actor> isOwn;
 
     private RedatingDecision(Head head) {
         this.head = head;
         this.image = head.image().withNames(head.image().names().overlay());
-        this.retained = new RetainedDocuments(image);
+        this.retained = new HiddenCopies(image);
         this.writer = new RecordWriter(image.names());
         this.isOwn = image.identity().actors();
     }
@@ -91,8 +91,7 @@ public final class RedatingDecision {
         Redating redating = Redating.of(versions.stream().map(Record::document).toList(), presentHlc);
         // The old times count as evicted events, so the next write takes a new author. That write then survives even a
         // merge with a copy that has the old times.
-        Stub left = stub.afterRemoval(vv, head.author(image.identity().epoch()), head.opening())
-                .withCopy(null);
+        Stub left = stub.afterRemoval(vv, head.author(image.identity().epoch()), head.opening());
         Change.Evict evict = new Change.Evict(
                 key, left, copy == null ? null : edited(key, null, redating.apply(copy.document()), hlc));
         if (record == null) {

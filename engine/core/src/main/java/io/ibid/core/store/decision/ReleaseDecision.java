@@ -2,7 +2,9 @@ package io.ibid.core.store.decision;
 
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Proposal;
-import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.hidden.DeliveryStatus;
+import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.Keeper;
 import io.ibid.core.store.record.DocumentKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,13 +12,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Drops retained copies that a remote peer has confirmed. A copy that a later eviction has replaced stays. */
-public record ReleaseDecision(List<RetainedDocuments.Entry> confirmed, DeliveryStatus delivery) implements Decision {
+public record ReleaseDecision(List<HiddenCopies.Entry> confirmed, DeliveryStatus delivery) implements Decision {
     @Override
     public Proposal decide(Head head) {
-        RetainedDocuments retained = new RetainedDocuments(head.image());
-        SortedMap<DocumentKey, List<RetainedDocuments.Copy>> delivered = new TreeMap<>();
-        for (RetainedDocuments.Entry entry : confirmed) {
-            for (RetainedDocuments.Copy copy : retained.copies(entry.key())) {
+        HiddenCopies retained = new HiddenCopies(head.image());
+        SortedMap<DocumentKey, List<HiddenCopies.Copy>> delivered = new TreeMap<>();
+        for (HiddenCopies.Entry entry : confirmed) {
+            for (HiddenCopies.Copy copy : retained.copies(entry.key())) {
                 if (copy.entry().equals(entry)) {
                     delivered
                             .computeIfAbsent(entry.key(), first -> new ArrayList<>())
@@ -25,12 +27,9 @@ public record ReleaseDecision(List<RetainedDocuments.Entry> confirmed, DeliveryS
             }
         }
         List<Change.DocumentChange> releases = new ArrayList<>();
-        Keeper keeper = new Keeper(head, delivery);
+        Keeper keeper = new Keeper(head.image(), head.wallMs(), delivery);
         delivered.forEach((key, copies) -> releases.add(new Change.Release(
-                key,
-                copies.stream().map(RetainedDocuments.Copy::user).toList(),
-                true,
-                keeper.ofReleased(key, copies))));
+                key, copies.stream().map(HiddenCopies.Copy::user).toList(), true, keeper.ofReleased(key, copies))));
         return releases.isEmpty()
                 ? Change.NOTHING
                 : new Change.Local(

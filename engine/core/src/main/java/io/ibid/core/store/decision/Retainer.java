@@ -4,14 +4,16 @@ import io.ibid.core.crdt.Document;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.hidden.DeliveryStatus;
+import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.Keeper;
+import io.ibid.core.store.hidden.Suspension;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.LostCommits;
 import io.ibid.core.store.image.LostCommits.LostRange;
 import io.ibid.core.store.image.References;
-import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.SidePut;
-import io.ibid.core.store.image.Suspension;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
@@ -20,10 +22,12 @@ import io.ibid.core.store.record.Record;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +38,7 @@ final class Retainer {
     private final Image image;
     private final Retention retention;
     private final OwnChanges own;
-    private final RetainedDocuments stored;
+    private final HiddenCopies stored;
 
     /** The number of copies added for documents that had none before the transaction. */
     private long added;
@@ -56,7 +60,7 @@ final class Retainer {
         this.image = image;
         this.retention = retention;
         this.own = new OwnChanges(state, retention.delivery());
-        this.stored = new RetainedDocuments(image);
+        this.stored = new HiddenCopies(image);
     }
 
     void savepoint() {
@@ -143,7 +147,7 @@ final class Retainer {
     boolean isUndelivered(Pending pending) {
         return pending.isChanged()
                 ? retention.delivery().isExpected(pending.key.collection()) && !pending.isLocalSeed(image)
-                : pending.base != null && own.isUndelivered(pending.base);
+                : isStoredUndelivered(pending);
     }
 
     /** Returns the present user's copy that an earlier eviction of the document has retained; null for none. */
@@ -155,6 +159,40 @@ final class Retainer {
         }
         Record copy = stored.get(pending.key);
         return copy == null || givenUp.contains(new GivenUp(pending.key, stored.presentUser())) ? null : copy;
+    }
+
+    /** Whether the document had an undelivered change before the transaction. */
+    boolean isStoredUndelivered(Pending pending) {
+        return pending.base != null && own.isUndelivered(pending.base);
+    }
+
+    /**
+     * Returns the hidden copy that a write of the document continues from, so that it needs no new author; null for
+     * none. A copy that a login has hidden, or that an earlier user has left, must not show its values that way.
+     */
+    @Nullable
+    Record continuedCopy(Pending pending) {
+        Change.Evict evicted = pending.evicted();
+        boolean isPurged = evicted == null && (pending.eviction == null || pending.eviction.commit() == 0);
+        if (!pending.stub().expectsRewrite() || isPurged) {
+            return null;
+        }
+        DocumentKey key = pending.key;
+        boolean mayRead = LoginTable.presentPermissions(image).mayRead(key.collection(), key.id());
+        Record delivered = stored.deliveredCopy(key);
+        return Stream.of(
+                        mayRead || stored.suspension(presentUser(), key) == null ? earlierCopy(pending) : null,
+                        evicted != null
+                                        && evicted.keep() != null
+                                        && evicted.keep().hasCopy()
+                                ? pending.base
+                                : null,
+                        delivered != null && (mayRead || delivered.commit() > LoginTable.presentSince(image))
+                                ? delivered
+                                : null)
+                .filter(copy -> copy != null && Keeper.isContinued(pending.stub(), copy))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns the side put that suspends the present user's copy, whose changes end at this commit. */
@@ -259,7 +297,7 @@ final class Retainer {
      * refers to.
      */
     List<SidePut> contentRemovals(DocumentKey key, int user, Predicate<UndeliveredBlobTable.Entry> isMeant) {
-        Set<AttachmentId> ofOthers = RetainedDocuments.references(stored.copies(key).stream()
+        Set<AttachmentId> ofOthers = HiddenCopies.references(stored.copies(key).stream()
                 .filter(copy -> copy.user() != user && !givenUp.contains(new GivenUp(key, copy.user())))
                 .toList());
         if (user != presentUser()) {
@@ -276,7 +314,7 @@ final class Retainer {
     }
 
     /** @param isChanged whether the transaction also writes or evicts the document */
-    List<Change.DocumentChange> releases(Predicate<DocumentKey> isChanged) {
+    List<Change.DocumentChange> releases(Keeper keeper, Predicate<DocumentKey> isChanged) {
         if (givenUp.isEmpty()) {
             return List.of();
         }
@@ -284,7 +322,21 @@ final class Retainer {
         givenUp.forEach(copy ->
                 users.computeIfAbsent(copy.key(), first -> new ArrayList<>()).add(copy.user()));
         List<Change.DocumentChange> releases = new ArrayList<>();
-        users.forEach((key, numbers) -> releases.add(new Change.Release(key, numbers, !isChanged.test(key), null)));
+        users.forEach((key, numbers) -> {
+            long deliveredUpTo = numbers.stream()
+                    .map(user -> stored.suspension(user, key))
+                    .filter(Objects::nonNull)
+                    .mapToLong(Suspension::after)
+                    .min()
+                    .orElse(Long.MAX_VALUE);
+            // One change records a document once, and the stored version has the newer deliveries.
+            boolean isKeptWithStored = isChanged.test(key) && image.record(key) != null;
+            releases.add(new Change.Release(
+                    key,
+                    numbers,
+                    !isChanged.test(key),
+                    isKeptWithStored ? null : keeper.ofGivenUp(key, deliveredUpTo)));
+        });
         return releases;
     }
 }

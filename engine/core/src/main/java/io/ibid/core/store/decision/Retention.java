@@ -1,5 +1,7 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.store.hidden.DeliveryStatus;
+
 /**
  * Which evicted documents are retained until a remote peer has their changes.
  *

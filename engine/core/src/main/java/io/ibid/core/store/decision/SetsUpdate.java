@@ -1,6 +1,7 @@
 package io.ibid.core.store.decision;
 
 import io.ibid.core.auth.SetMembers;
+import io.ibid.core.store.hidden.WriteRightsHistory;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.SetRows;

@@ -4,7 +4,6 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Author;
-import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Edit;
@@ -29,6 +28,9 @@ import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Edited;
+import io.ibid.core.store.hidden.Keeper;
+import io.ibid.core.store.hidden.KeptEviction;
+import io.ibid.core.store.hidden.Suspension;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LossTable;
 import io.ibid.core.store.image.PurgeRecords;
@@ -36,8 +38,6 @@ import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
-import io.ibid.core.store.image.Stubs;
-import io.ibid.core.store.image.Suspension;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
@@ -54,7 +54,6 @@ import io.ibid.core.store.record.RecordFlags;
 import io.ibid.core.store.record.RecordWriter;
 import io.ibid.core.store.record.TypedFields;
 import io.ibid.core.threshold.Ablation;
-import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
@@ -123,7 +122,8 @@ public final class Transaction implements Target {
         this.epochAuthor = head.author(nextEpoch);
         this.opening = head.opening();
         this.retainer = new Retainer(head.newest(), image, settings.retention());
-        this.keeper = new Keeper(head, settings.retention().delivery());
+        this.keeper =
+                new Keeper(head.image(), head.wallMs(), settings.retention().delivery());
     }
 
     @Override
@@ -271,7 +271,7 @@ public final class Transaction implements Target {
     private @Nullable DocumentId restore(String collection, Value.Struct fields, Value state) {
         Pending pending = load(new DocumentKey(collection, idOf(fields.get(DocumentRow.ID))));
         if (pending.record(image) != null
-                || pending.stub().copy() != null
+                || pending.stub().expectsRewrite()
                 || new PurgeRecords(image).contains(image.collection(collection), pending.key.id())) {
             return null;
         }
@@ -451,12 +451,13 @@ public final class Transaction implements Target {
             }
         }
         Overwrite overwrite = Overwrite.of(record, modifications, typing);
-        if (overwrite != null && pending.stub().copy() == null && !Ablation.EXISTUPD.isOn()) {
+        if (overwrite != null && !pending.stub().expectsRewrite() && !Ablation.EXISTUPD.isOn()) {
             Dot event = event(pending, overwrite.vv());
             written(pending, overwrite.vv().with(event), writer.overwritten(overwrite, event), "Update");
             return true;
         }
-        ClosedEntries closed = pending.stub().copy() == null ? ClosedEntries.of(record, modifications, typing) : null;
+        ClosedEntries closed =
+                !pending.stub().expectsRewrite() ? ClosedEntries.of(record, modifications, typing) : null;
         TypedFields fields = new TypedFields(typing, record, closed);
         Document target = closed == null ? pending.document(image) : closed.document();
         Edit edit = edit(pending, target);
@@ -530,8 +531,8 @@ public final class Transaction implements Target {
                     retained(pending, copy),
                     evicted == null ? null : evicted.keep());
         } else if (evicted == null && pending.base != null) {
-            evicted = new Change.Evict(
-                    pending.key, stubAfterEviction(pending.stub(), pending.base), null, keeper.ofStored(pending.base));
+            Stub stub = stubAfterEviction(pending.stub(), pending.base);
+            evicted = new Change.Evict(pending.key, stub, null, keeper.ofEvicted(pending.base, stub));
         }
         pending.evict(evicted);
         pendings.written(pending.encodedBytes());
@@ -553,17 +554,22 @@ public final class Transaction implements Target {
         }
         retainer.discardStored(pending);
         sidePuts.add(Suspension.removal(image, user, key));
-        evictWithoutTrace(pending, null, keepIfDelivered(pending));
+        evictStored(pending, null, keepDelivered(pending));
         return true;
     }
 
-    /** A stored version that is wholly delivered is no work to give up, so it is kept for a restored server. */
-    private Change.@Nullable Keep keepIfDelivered(Pending pending) {
+    /** Delivered changes are no work to give up, so they are kept for a restored server. */
+    private @Nullable KeptEviction keepDelivered(Pending pending) {
         Change.Evict evicted = pending.evicted();
         if (evicted != null) {
             return evicted.keep();
         }
-        return pending.base == null || retainer.isUndelivered(pending) ? null : keeper.ofStored(pending.base);
+        if (pending.base == null) {
+            return null;
+        }
+        return retainer.isStoredUndelivered(pending)
+                ? keeper.ofGivenUp(pending.key, Long.MAX_VALUE)
+                : keeper.ofStored(pending.base);
     }
 
     @Override
@@ -602,37 +608,22 @@ public final class Transaction implements Target {
             sidePuts.add(
                     retainer.suspension(key, Math.max(record.commit(), earlier == null ? 0 : earlier.commit()), true));
         }
-        evictWithoutTrace(pending, copy, copy == null ? keeper.ofStored(record) : null);
+        evictStored(pending, copy, copy == null ? keeper.ofStored(record) : null);
     }
 
     /** Suspends a copy that the present user leaves to another user. */
     void suspendCopy(Record copy, @Nullable Suspension earlier) {
         sidePuts.add(retainer.suspension(copy.key(), copy.commit(), earlier != null && earlier.wasVisible()));
-        Pending pending = load(copy.key());
-        if (pending.base == null && pending.stub().copy() != null) {
-            evictWithoutTrace(pending, copy.document(), null);
-        }
     }
 
-    /** Drops the copy in an evicted document's stub. For a stored document, {@link #hide} does that. */
-    void dropStubCopy(DocumentKey key) {
-        Pending pending = load(key);
-        if (pending.base == null && pending.evicted() == null) {
-            evictWithoutTrace(pending, null, null);
-        }
-    }
-
-    /**
-     * Evicts a document without keeping a copy in its stub, from which the next write would bring the evicted changes
-     * back.
-     */
-    private void evictWithoutTrace(Pending pending, @Nullable Document copy, Change.@Nullable Keep keep) {
+    /** Evicts the stored document, and discards the transaction's writes of it. */
+    private void evictStored(Pending pending, @Nullable Document copy, @Nullable KeptEviction keep) {
         note(pending);
         Stub stub = pending.base == null || pending.evicted() != null
                 ? pending.stub()
                 : pending.stub().afterRemoval(pending.base.vv(), epochAuthor, opening);
-        pending.evict(new Change.Evict(
-                pending.key, counted(stub.withCopy(null)), copy == null ? null : retained(pending, copy), keep));
+        pending.evict(
+                new Change.Evict(pending.key, counted(stub), copy == null ? null : retained(pending, copy), keep));
         pendings.written(pending.encodedBytes());
     }
 
@@ -642,10 +633,7 @@ public final class Transaction implements Target {
 
     private Stub stubAfterEviction(Stub before, Record evicted) {
         Stub stub = before.afterRemoval(evicted.vv(), epochAuthor, opening);
-        if (stub.wantsCopy(evicted.vv()) && mayKeepCopy(evicted)) {
-            return stub.withCopy(evicted.document().extract(Known.NOTHING));
-        }
-        return counted(stub);
+        return stub.continuesFrom(evicted.vv()) ? stub : counted(stub);
     }
 
     /** Starts a new epoch once there are too many stubs. */
@@ -654,16 +642,6 @@ public final class Transaction implements Target {
             nextEpoch = image.identity().epoch() + 1;
         }
         return stub;
-    }
-
-    /**
-     * Whether the stub may keep a copy. It keeps none if the eviction retains nothing, or if there is no remote peer at
-     * which the document's actors could pile up.
-     */
-    private boolean mayKeepCopy(Record evicted) {
-        return settings.retention().documentsMax() > 0
-                && !StoreThreshold.STUB_COPY_BYTES.isExceededBy(evicted.sizeBytes())
-                && Stubs.hasRemotePeers(image.snapshot());
     }
 
     // ---- helpers
@@ -687,9 +665,9 @@ public final class Transaction implements Target {
     }
 
     private Edit edit(Pending pending, Document document) {
-        Delta kept = pending.stub().keptDocument();
+        Record kept = retainer.continuedCopy(pending);
         if (kept != null) {
-            document.merge(kept, Arrivals.PENDING);
+            document.merge(kept.document().extract(Known.NOTHING), Arrivals.PENDING);
             markRevivedReferences(pending, kept);
         }
         return document.edit(event(pending, document.vv()), pending.before())
@@ -698,14 +676,12 @@ public final class Transaction implements Target {
     }
 
     /**
-     * An eviction drops the marks of a document's references, so those that its stub brings back may never have been
+     * An eviction drops the marks of a document's references, so those that its copy brings back may never have been
      * confirmed.
      */
-    private void markRevivedReferences(Pending pending, Delta kept) {
-        Document copy = new Document();
-        copy.merge(kept, 1);
+    private void markRevivedReferences(Pending pending, Record kept) {
         Set<AttachmentId> before = References.of(pending.base);
-        for (AttachmentId id : References.of(Record.of(pending.key, copy))) {
+        for (AttachmentId id : References.of(kept)) {
             if (!before.contains(id)) {
                 sidePuts.add(ReferenceTrust.mark(id, pending.key));
             }
@@ -833,7 +809,7 @@ public final class Transaction implements Target {
                 sidePuts.addAll(retainer.droppedContents(pending));
             }
         }
-        List<Change.DocumentChange> releases = retainer.releases(key -> {
+        List<Change.DocumentChange> releases = retainer.releases(keeper, key -> {
             Pending pending = pendings.get(key);
             return pending != null && (pending.isChanged() || pending.evicted() != null);
         });

@@ -15,10 +15,10 @@ import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.change.Repetitions;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
-import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.store.record.Record;
@@ -50,7 +50,7 @@ final class UnitDecision {
 
     private final Head head;
     private final Image image;
-    private final RetainedDocuments retained;
+    private final HiddenCopies retained;
     private final IncomingUnit unit;
     private final Repetitions repeated = new Repetitions();
     private final BitSet needed = new BitSet();
@@ -69,7 +69,7 @@ final class UnitDecision {
     UnitDecision(Head head, IncomingUnit unit, Refusals refusals) {
         this.head = head;
         this.image = head.image();
-        this.retained = new RetainedDocuments(image);
+        this.retained = new HiddenCopies(image);
         this.unit = unit;
         this.refusals = refusals;
         this.signed = new SignedEntries(head, unit.reception());

@@ -12,11 +12,11 @@ import io.ibid.core.store.change.PrebuiltTables;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.change.Refusals;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.PurgeRecords;
-import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
@@ -280,7 +280,7 @@ public final class UnitPrebuild {
                 }
             }
         }
-        new RetainedDocuments(image).forEachAfter(validatedCommit, key -> mark(key, changed));
+        new HiddenCopies(image).forEachAfter(validatedCommit, key -> mark(key, changed));
         return changed;
     }
 
@@ -330,14 +330,14 @@ public final class UnitPrebuild {
     /** Finds what one state of the store has of a document: a record, an eviction, a copy or a purge record. */
     private final class Traces {
         private final Image image;
-        private final RetainedDocuments retained;
+        private final HiddenCopies retained;
         private final PurgeRecords purged;
         private final BitSet sought = new BitSet();
         private final BitSet withRecords = new BitSet();
 
         Traces(Image image) {
             this.image = image;
-            retained = new RetainedDocuments(image);
+            retained = new HiddenCopies(image);
             purged = new PurgeRecords(image);
         }
 

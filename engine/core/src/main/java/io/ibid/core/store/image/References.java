@@ -9,11 +9,10 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
-import io.ibid.core.store.record.DeliveredKeys;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -128,8 +127,8 @@ public final class References {
     }
 
     /**
-     * Returns the first document that passes both filters and refers to the blob, or null. A reference by a retained
-     * copy, by the copy of a delivered eviction, or by an undelivered token counts too. Reads one row for each
+     * Returns the first document that passes both filters and refers to the blob, or null. A reference by a hidden
+     * copy or by an undelivered token counts too. Reads one row for each
      * collection that it skips.
      */
     public static @Nullable DocumentKey first(
@@ -138,13 +137,11 @@ public final class References {
         if (stored != null) {
             return stored;
         }
-        DocumentKey retained = first(image, RetainedKeys.references(id), collections, documents);
-        if (retained != null) {
-            return retained;
-        }
-        DocumentKey delivered = first(image, DeliveredKeys.references(id), collections, documents);
-        if (delivered != null) {
-            return delivered;
+        for (byte kind : new byte[] {HiddenKeys.REFERENCE, HiddenKeys.DELIVERED_REFERENCE}) {
+            DocumentKey hidden = first(image, HiddenKeys.references(kind, id), collections, documents);
+            if (hidden != null) {
+                return hidden;
+            }
         }
         UndeliveredBlobTable.Entry undelivered = new UndeliveredBlobTable(image)
                 .first(

@@ -2,8 +2,7 @@ package io.ibid.core.store.image;
 
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Author;
-import io.ibid.core.crdt.Delta;
-import io.ibid.core.crdt.DeltaCodec;
+import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteReader;
@@ -17,18 +16,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every actor stays in the document's version vector for ever, so the stub keeps their number down. After an
  * eviction only this document gets a new author. Once the document has many actors, the store keeps its author across
- * epochs; and if it keeps evicting and rewriting the document, it keeps a copy to continue from. See
+ * epochs; and if it keeps evicting and rewriting the document, it continues from the hidden copy. See
  * docs/internals/decisions/removal.md.
  *
  * @param ownHlc the time of the author's last event that the store has evicted or purged; 0 if the document has all its
  *     events
  * @param lineage null if the store writes the document as the author of its epoch
- * @param copy the evicted document with all events of the author, as an encoded {@link Delta}; null if none is kept
  */
-@SuppressWarnings("ArrayRecordComponent")
-public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] copy) {
-
-    public static final Stub NONE = new Stub(0, null, null);
+public record Stub(long ownHlc, @Nullable Lineage lineage) {
+    public static final Stub NONE = new Stub(0, null);
 
     /**
      * The author that the store uses for this document alone.
@@ -52,33 +48,26 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
     /** Returns the author that may write the document, given the events that it has now. */
     public Author author(VersionVector document, Author epochAuthor) {
         Author last = lastAuthor(epochAuthor);
-        return copy == null && last.needsSuccessor(document, ownHlc) ? last.successor() : last;
-    }
-
-    /**
-     * Returns the kept copy, which must be merged into the document before {@link #author} writes it; null if there is
-     * none.
-     */
-    public @Nullable Delta keptDocument() {
-        return copy == null ? null : DeltaCodec.decode(copy);
+        return last.needsSuccessor(document, ownHlc) ? last.successor() : last;
     }
 
     /**
      * Returns the stub after a local write.
      *
      * @param before the document's version vector before the write
+     * @param writer the actor of the write
      */
-    public Stub afterWrite(VersionVector before, Author epochAuthor) {
-        Author author = author(before, epochAuthor);
+    public Stub afterWrite(VersionVector before, Actor writer, Author epochAuthor) {
+        Author last = lastAuthor(epochAuthor);
+        boolean isContinued = last.owns(writer);
+        Author author = isContinued ? last : last.successor();
         int actors = before.size();
         int known = lineage == null ? 0 : lineage.actors();
         if (ownHlc != 0) {
-            return new Stub(0, new Lineage(author, Math.max(known, actors) + (copy == null ? 1 : 0), true), null);
+            return new Stub(0, new Lineage(author, Math.max(known, actors) + (isContinued ? 0 : 1), true));
         }
         boolean isCrowded = actors > known && StoreThreshold.CROWDED_DOCUMENT_ACTORS.isReachedBy(actors);
-        return isCrowded
-                ? new Stub(0, new Lineage(author, actors, lineage != null && lineage.isRewritten()), null)
-                : this;
+        return isCrowded ? new Stub(0, new Lineage(author, actors, lineage != null && lineage.isRewritten())) : this;
     }
 
     /**
@@ -86,9 +75,7 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
      * events.
      */
     public Stub afterMerge(Supplier<VersionVector> document, Author epochAuthor) {
-        return ownHlc != 0 && lastAuthor(epochAuthor).hasEvent(document.get(), ownHlc)
-                ? new Stub(0, lineage, null)
-                : this;
+        return ownHlc != 0 && lastAuthor(epochAuthor).hasEvent(document.get(), ownHlc) ? new Stub(0, lineage) : this;
     }
 
     // ---- evicting or purging the document
@@ -98,34 +85,34 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
         // While discarded events are missing, the store has written nothing since, and the stub stands for all of its
         // events.
         long removed = ownHlc == 0 ? lastAuthor(epochAuthor).lastEvent(document, opening) : 0;
-        return removed == 0 ? this : new Stub(removed, lineage, null);
+        return removed == 0 ? this : new Stub(removed, lineage);
+    }
+
+    /** Whether the store has evicted the document after rewriting it, and so is likely to write it again. */
+    public boolean expectsRewrite() {
+        return lineage != null && lineage.isRewritten() && ownHlc != 0;
     }
 
     /**
-     * Whether the store is likely to rewrite the evicted document, which has too many actors to get another one each
-     * time.
+     * Whether the next write continues from this evicted version, because the document has too many actors to get
+     * another one each time.
      */
-    public boolean wantsCopy(VersionVector document) {
-        return lineage != null
-                && lineage.isRewritten()
-                && ownHlc != 0
-                && lineage.author().hasEvent(document, ownHlc)
-                && StoreThreshold.CROWDED_DOCUMENT_ACTORS.isReachedBy(Math.max(lineage.actors(), document.size()));
-    }
-
-    public Stub withCopy(@Nullable Delta document) {
-        return new Stub(ownHlc, lineage, document == null ? null : DeltaCodec.encode(document));
+    public boolean continuesFrom(VersionVector version) {
+        return expectsRewrite()
+                && lineage != null
+                && lineage.author().hasEvent(version, ownHlc)
+                && StoreThreshold.CROWDED_DOCUMENT_ACTORS.isReachedBy(Math.max(lineage.actors(), version.size()));
     }
 
     /**
      * Returns the stub for the next epoch. That epoch's author has written nothing yet, so a stub stays only if it
-     * spares a crowded document an actor.
+     * spares a crowded document an actor. For an evicted document, it does so only as long as a copy can last.
      */
-    public Stub inNextEpoch() {
-        boolean isKept = copy != null
-                || (lineage != null
-                        && ownHlc == 0
-                        && StoreThreshold.CROWDED_DOCUMENT_ACTORS.isReachedBy(lineage.actors()));
+    public Stub inNextEpoch(long nowHlc) {
+        long ageMs = HybridClock.milliseconds(nowHlc) - HybridClock.milliseconds(ownHlc);
+        boolean isKept = lineage != null
+                && (ownHlc == 0 || (expectsRewrite() && ageMs <= StoreThreshold.DELIVERED_EVICTION_MS.value()))
+                && StoreThreshold.CROWDED_DOCUMENT_ACTORS.isReachedBy(lineage.actors());
         return isKept ? this : NONE;
     }
 
@@ -137,7 +124,7 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
         if (lineage != null) {
             out.bytes(lineage.author().name().bytes()).varint(lineage.actors()).u8(lineage.isRewritten() ? 1 : 0);
         }
-        return copy == null ? out : out.blob(copy);
+        return out;
     }
 
     /** Reads to the end of the value. */
@@ -147,8 +134,10 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
                 ? null
                 : new Lineage(
                         new Author(Actor.of(in.bytes(Actor.LENGTH))), in.varint(Integer.MAX_VALUE), in.varint(1) == 1);
-        byte[] copy = in.remaining() == 0 ? null : in.blob();
+        if (in.remaining() > 0) {
+            in.blob(); // the copy that release 0.6.0 has kept here
+        }
         in.expectEnd();
-        return new Stub(ownHlc, lineage, copy);
+        return new Stub(ownHlc, lineage);
     }
 }

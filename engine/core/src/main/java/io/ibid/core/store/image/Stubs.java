@@ -4,10 +4,8 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.record.Corruption;
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.value.ByteReader;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Operations on all {@link Stub stubs} of a store. Stateless. */
@@ -18,24 +16,14 @@ public final class Stubs {
     /** Returns the number of stubs that a new epoch would remove. */
     public static int count(Snapshot snapshot) {
         int count = 0;
+        long nowHlc = Metadata.head(snapshot).hlc();
         try (Cursor cursor = scan(snapshot)) {
             while (cursor.next()) {
                 Stub stub = eviction(cursor).stub();
-                count += !stub.isEmpty() && stub.inNextEpoch().isEmpty() ? 1 : 0;
+                count += !stub.isEmpty() && stub.inNextEpoch(nowHlc).isEmpty() ? 1 : 0;
             }
         }
         return count;
-    }
-
-    /** Visits the documents whose stubs keep a copy. */
-    public static void forEachWithCopy(Image image, Consumer<DocumentKey> visitor) {
-        try (Cursor cursor = scan(image.snapshot())) {
-            while (cursor.next()) {
-                if (eviction(cursor).stub().copy() != null) {
-                    visitor.accept(image.documentKey(cursor.key(), 1));
-                }
-            }
-        }
     }
 
     /** Removes all stubs, for a store with a new id. Returns how many entries were removed with them. */
@@ -45,7 +33,8 @@ public final class Stubs {
 
     /** Removes the stubs that a new epoch makes obsolete. Returns how many entries were removed with them. */
     public static int startEpoch(Snapshot snapshot, Batch batch) {
-        return clear(snapshot, batch, stub -> stub.inNextEpoch().isEmpty());
+        long nowHlc = Metadata.head(snapshot).hlc();
+        return clear(snapshot, batch, stub -> stub.inNextEpoch(nowHlc).isEmpty());
     }
 
     /**

@@ -8,6 +8,7 @@ import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.query.data.SystemTarget;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.Absences;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.FormerIdentities;
@@ -15,7 +16,6 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.References;
-import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OwnValues {
     private final Image image;
-    private final RetainedDocuments retained;
+    private final HiddenCopies retained;
     private final Value userId;
     private final Absences absences;
     private final Author epochAuthor;

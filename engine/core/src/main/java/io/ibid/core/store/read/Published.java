@@ -9,6 +9,7 @@ import io.ibid.core.query.data.Span;
 import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
@@ -16,7 +17,6 @@ import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.References;
-import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.AttachmentId;
@@ -199,8 +199,8 @@ public final class Published implements AutoCloseable {
      * Returns the evicted documents that wait for a remote peer to have their changes. Use it on one thread, while this
      * snapshot is open.
      */
-    public RetainedDocuments retained() {
-        return new RetainedDocuments(image());
+    public HiddenCopies retained() {
+        return new HiddenCopies(image());
     }
 
     /** Scans all documents of a collection, tombstones included. */
@@ -319,7 +319,7 @@ public final class Published implements AutoCloseable {
     public boolean refersTo(DocumentKey key, AttachmentId id) {
         return References.of(record(key)).contains(id)
                 || new UndeliveredBlobTable(image()).get(id, key) != null
-                || RetainedDocuments.references(retained().copies(key)).contains(id);
+                || HiddenCopies.references(retained().copies(key)).contains(id);
     }
 
     /**

@@ -37,7 +37,7 @@ public final class Keys {
             FeedKeys.TABLE,
             PARTS,
             CHAIN,
-            RetainedKeys.TABLE,
+            HiddenKeys.TABLE,
             CHANGES,
             META,
             PURGED,

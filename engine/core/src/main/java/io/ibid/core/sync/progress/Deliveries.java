@@ -10,13 +10,14 @@ import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
-import io.ibid.core.store.decision.DeliveryStatus;
-import io.ibid.core.store.decision.KeepingPolicy;
 import io.ibid.core.store.decision.ReleaseDecision;
+import io.ibid.core.store.decision.ServerLoss;
+import io.ibid.core.store.hidden.DeliveryStatus;
+import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.KeepingPolicy;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.store.image.LoginTable;
-import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -41,8 +42,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -94,7 +95,7 @@ public final class Deliveries implements DeliveryStatus {
     private volatile long exposedUpTo;
 
     private volatile Supplier<KeepingPolicy> keeping = () -> KeepingPolicy.NONE;
-    private ObjLongConsumer<PeerKey> rollbackListener = (server, intactUpTo) -> {};
+    private BiConsumer<PeerKey, ServerLoss> rollbackListener = (server, loss) -> {};
 
     /** Counts the signs that a remote peer has lost commits. Each one voids the confirmations from before it. */
     private long rollbacks;
@@ -507,7 +508,7 @@ public final class Deliveries implements DeliveryStatus {
     }
 
     /** Sets the listener for those calls of {@link #onRollback} that concern a server. */
-    public void whenRolledBack(ObjLongConsumer<PeerKey> listener) {
+    public void whenRolledBack(BiConsumer<PeerKey, ServerLoss> listener) {
         rollbackListener = listener;
     }
 
@@ -523,7 +524,7 @@ public final class Deliveries implements DeliveryStatus {
             acks.put(remote.peerKey(), known.limitedTo(intactUpTo));
         }
         if (remote.isServer()) {
-            rollbackListener.accept(remote.peerKey(), intactUpTo);
+            rollbackListener.accept(remote.peerKey(), ServerLoss.after(intactUpTo));
         }
     }
 
@@ -541,7 +542,7 @@ public final class Deliveries implements DeliveryStatus {
      *
      * @param onFailure gets the copies that are left if the storage rejects a commit, or if a rollback may have voided their confirmation
      */
-    public void release(List<RetainedDocuments.Entry> confirmed, Consumer<List<RetainedDocuments.Entry>> onFailure) {
+    public void release(List<HiddenCopies.Entry> confirmed, Consumer<List<HiddenCopies.Entry>> onFailure) {
         if (confirmed.isEmpty()) {
             return;
         }

@@ -2,7 +2,7 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -24,7 +24,7 @@ final class RetainedCopyReporter {
         record BeforeFirstTick() implements Phase {}
 
         /** @param after the entry behind which the next page starts; null for the first page */
-        record BetweenPages(RetainedDocuments.@Nullable Entry after) implements Phase {}
+        record BetweenPages(HiddenCopies.@Nullable Entry after) implements Phase {}
 
         record Scanning() implements Phase {}
 
@@ -42,7 +42,7 @@ final class RetainedCopyReporter {
     }
 
     /** @param last the last entry that the scan has passed; null if no entry follows it */
-    private record Page(List<DocumentKey> documents, RetainedDocuments.@Nullable Entry last) {}
+    private record Page(List<DocumentKey> documents, HiddenCopies.@Nullable Entry last) {}
 
     private final ReceiveContext context;
     private final EvictionReporter evictions;
@@ -80,17 +80,17 @@ final class RetainedCopyReporter {
 
     /** Off the loop. */
     private static Page readPage(
-            Published snapshot, List<SubscriptionQuery> queries, RetainedDocuments.@Nullable Entry after) {
-        RetainedDocuments retained = snapshot.retained();
+            Published snapshot, List<SubscriptionQuery> queries, HiddenCopies.@Nullable Entry after) {
+        HiddenCopies retained = snapshot.retained();
         ListBudget budget = new ListBudget(SyncThreshold.EVICTION_PAGE_BYTES.intValue());
         List<DocumentKey> documents = new ArrayList<>();
-        RetainedDocuments.Entry last = after;
+        HiddenCopies.Entry last = after;
         while (true) {
-            List<RetainedDocuments.Entry> entries = retained.after(last, SyncThreshold.CHANGE_SCAN_ENTRIES.intValue());
+            List<HiddenCopies.Entry> entries = retained.after(last, SyncThreshold.CHANGE_SCAN_ENTRIES.intValue());
             if (entries.isEmpty()) {
                 return new Page(documents, null);
             }
-            for (RetainedDocuments.Entry entry : entries) {
+            for (HiddenCopies.Entry entry : entries) {
                 if (isMissed(snapshot, retained, queries, entry.key())) {
                     if (!budget.tryAdd(entry.key(), 0)) {
                         return new Page(documents, last);
@@ -104,7 +104,7 @@ final class RetainedCopyReporter {
 
     /** Returns whether a query selects a copy that has changes which the stored document lacks. */
     private static boolean isMissed(
-            Published snapshot, RetainedDocuments retained, List<SubscriptionQuery> queries, DocumentKey key) {
+            Published snapshot, HiddenCopies retained, List<SubscriptionQuery> queries, DocumentKey key) {
         List<SubscriptionQuery> onCollection = queries.stream()
                 .filter(query -> query.collection().equals(key.collection()))
                 .toList();
@@ -113,7 +113,7 @@ final class RetainedCopyReporter {
         }
         Record stored = snapshot.record(key);
         return retained.copies(key).stream()
-                .map(RetainedDocuments.Copy::record)
+                .map(HiddenCopies.Copy::record)
                 .filter(copy -> stored == null || !copy.vv().isAtMost(stored.vv()))
                 .anyMatch(copy -> onCollection.stream().anyMatch(query -> Selection.selects(query, copy)));
     }

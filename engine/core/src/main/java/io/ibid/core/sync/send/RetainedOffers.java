@@ -6,10 +6,10 @@ import io.ibid.core.env.Backoff;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.decision.OwnChanges;
+import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.HiddenCopies.Copy;
+import io.ibid.core.store.hidden.HiddenCopies.Entry;
 import io.ibid.core.store.image.LoginTable;
-import io.ibid.core.store.image.RetainedDocuments;
-import io.ibid.core.store.image.RetainedDocuments.Copy;
-import io.ibid.core.store.image.RetainedDocuments.Entry;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Offers the {@link RetainedDocuments} to one remote peer, on the live lane, and finds out which of them it has. Every
+ * Offers the {@link HiddenCopies} to one remote peer, on the live lane, and finds out which of them it has. Every
  * CUT waits until all that are retained in its snapshot were offered, so no acknowledgement passes an evicted change
  * unseen.
  *
@@ -203,7 +203,7 @@ final class RetainedOffers {
 
     /** Makes the offers of one snapshot. */
     private final class Round {
-        private final RetainedDocuments retained;
+        private final HiddenCopies retained;
         private final OwnChanges own;
         private final Published snapshot;
         private final Map<Integer, Permissions> authors = new TreeMap<>();

@@ -11,7 +11,7 @@ import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.store.decision.OwnChanges;
-import io.ibid.core.store.decision.WriteRightsHistory;
+import io.ibid.core.store.hidden.WriteRightsHistory;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainFields;

@@ -10,7 +10,6 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.image.ChangeEntry;
-import io.ibid.core.store.image.DeliveredEvictions;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -227,7 +226,7 @@ public final class Sender {
         try (Published snapshot = host.published()) {
             unit.start(snapshot.commitId(), context.nowMs());
             awaitsRedelivery = reportRollback(resume, snapshot)
-                    && new DeliveredEvictions(snapshot.image()).totals().documents() > 0;
+                    && snapshot.retained().deliveredSize().documents() > 0;
             boolean isTokenIntact = applyToken(resume, snapshot);
             SendLane reopened = reopenCollections();
             if (!Ablation.DROP_QUEUED_REPAIRS.isOn()) {

@@ -3,10 +3,10 @@ package io.ibid.core.sync.status;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.UndeliveredSource;
 import io.ibid.core.store.decision.OwnChanges;
+import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.HiddenCopies.Suspended;
 import io.ibid.core.store.image.Absences;
 import io.ibid.core.store.image.LoginTable;
-import io.ibid.core.store.image.RetainedDocuments;
-import io.ibid.core.store.image.RetainedDocuments.Suspended;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.progress.Deliveries;
@@ -32,7 +32,7 @@ final class UndeliveredDocuments implements UndeliveredSource {
         Listing listing = new Listing(now);
         OwnChanges own = new OwnChanges(now, deliveries);
         own.forEachUndelivered(record -> listing.add(listing.present, record, false));
-        RetainedDocuments retained = now.retained();
+        HiddenCopies retained = now.retained();
         for (int user : retained.users()) {
             retained.forEachCopy(user, copy -> {
                 Record shown = user == listing.present ? now.record(copy.key()) : null;
@@ -82,7 +82,7 @@ final class UndeliveredDocuments implements UndeliveredSource {
     @Override
     public long syncedUpTo(Published now, boolean isServer) {
         long[] least = {Long.MAX_VALUE};
-        RetainedDocuments retained = now.retained();
+        HiddenCopies retained = now.retained();
         retained.forEachSuspension(retained.presentUser(), copy -> {
             if (deliveries.endsAt(isServer, copy.key().collection())) {
                 least[0] = Math.min(least[0], copy.suspension().after());
@@ -94,7 +94,7 @@ final class UndeliveredDocuments implements UndeliveredSource {
 
     @Override
     public boolean holdsBack(Published now, long commit) {
-        RetainedDocuments retained = now.retained();
+        HiddenCopies retained = now.retained();
         return !retained.users().stream()
                 .filter(user -> !Absences.of(now.image(), user).contains(commit))
                 .allMatch(user -> retained.forEachSuspension(user, copy -> !holdsBack(copy, commit)));

@@ -3,7 +3,7 @@ package io.ibid.core.sync.status;
 import io.ibid.core.platform.Hex;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.UndeliveredSource;
-import io.ibid.core.store.image.RetainedDocuments.Size;
+import io.ibid.core.store.hidden.HiddenCopies.Size;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Cbor;

@@ -1,12 +1,17 @@
-package io.ibid.core.store.image;
+package io.ibid.core.store.hidden;
 
 import io.ibid.core.storage.Cursor;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.store.record.RetainedKeys;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
@@ -17,16 +22,17 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the retained documents of one snapshot: the copies that evictions have kept because they hold undelivered
- * changes. No statement sees them. A document has at most one copy for each {@linkplain LoginTable user}. A copy's
- * {@link Record#commit} is the commit that evicted it, which differs among the copies of one document. Confined to one
- * thread.
+ * Reads the hidden copies of one snapshot. A document has at most one copy for each holder. The <i>retained</i> copies
+ * are those that sync offers, which are all but the delivered ones; methods that name no holder read only those. A
+ * copy's {@link Record#commit} is the commit that evicted it, which differs among the retained copies of one document.
+ * Confined to one thread.
  */
-public final class RetainedDocuments {
+public final class HiddenCopies {
     private final Image image;
 
     /** Read on first use. Nearly always empty, which spares the lookups of single documents. */
@@ -35,7 +41,7 @@ public final class RetainedDocuments {
     private @Nullable SortedSet<Integer> users;
     private int presentUser = -1;
 
-    /** The number and size of a collection's retained copies. */
+    /** The number and size of some copies. */
     public record Size(long documents, long bytes) {
         public static final Size NONE = new Size(0, 0);
 
@@ -59,7 +65,7 @@ public final class RetainedDocuments {
     /** A retained copy, and its place in the order of evictions. */
     public record Entry(long commit, DocumentKey key) {}
 
-    /** One user's copy of a document. */
+    /** One holder's copy of a document. */
     public record Copy(int user, Record record) {
         public Entry entry() {
             return new Entry(record.commit(), record.key());
@@ -69,7 +75,7 @@ public final class RetainedDocuments {
     /** A copy that is suspended. */
     public record Suspended(DocumentKey key, Suspension suspension) {}
 
-    public RetainedDocuments(Image image) {
+    public HiddenCopies(Image image) {
         this.image = image;
     }
 
@@ -85,7 +91,7 @@ public final class RetainedDocuments {
 
     private SortedMap<String, Size> readSizes() {
         SortedMap<String, Size> found = new TreeMap<>();
-        byte[] prefix = RetainedKeys.prefix(RetainedKeys.SIZE);
+        byte[] prefix = HiddenKeys.prefix(HiddenKeys.SIZE);
         try (Cursor cursor = image.snapshot().scan(prefix, Keys.after(prefix), false)) {
             while (cursor.next()) {
                 Corruption.guard(cursor.key(), () -> {
@@ -118,11 +124,11 @@ public final class RetainedDocuments {
             if (hasCopies(0)) {
                 known.add(0);
             }
-            byte[] prefix = RetainedKeys.prefix(RetainedKeys.USER_COPY);
+            byte[] prefix = HiddenKeys.prefix(HiddenKeys.USER_COPY);
             try (Cursor cursor = image.snapshot().scan(prefix, Keys.after(prefix), false)) {
                 while (cursor.next()) {
-                    known.add(RetainedKeys.user(cursor.key()));
-                    cursor.seek(Keys.after(Arrays.copyOf(cursor.key(), RetainedKeys.documentOffset(cursor.key()))));
+                    known.add(HiddenKeys.holder(cursor.key()));
+                    cursor.seek(Keys.after(Arrays.copyOf(cursor.key(), HiddenKeys.documentOffset(cursor.key()))));
                 }
             }
             users = known;
@@ -131,7 +137,7 @@ public final class RetainedDocuments {
     }
 
     public boolean hasCopies(int user) {
-        return !forEach(RetainedKeys.copies(user), cursor -> false);
+        return !forEach(HiddenKeys.copies(user), cursor -> false);
     }
 
     /** Returns the present user's copy of a document, or null. */
@@ -174,8 +180,9 @@ public final class RetainedDocuments {
         return copies;
     }
 
-    private @Nullable Record read(int user, DocumentKey key) {
-        byte[] stored = RetainedKeys.copy(user, image.collection(key.collection()), key.id());
+    @Nullable
+    Record read(int user, DocumentKey key) {
+        byte[] stored = HiddenKeys.copy(user, image.collection(key.collection()), key.id());
         byte[] value = image.snapshot().get(stored);
         return value == null ? null : record(stored, value);
     }
@@ -185,20 +192,19 @@ public final class RetainedDocuments {
         return Record.read(image.names(), key, document(key), value);
     }
 
-    /** Returns the document in the key of a copy or of a suspension. */
+    /** Returns the document that a key names. */
     public DocumentKey document(byte[] key) {
-        return image.documentKey(key, RetainedKeys.documentOffset(key));
+        return image.documentKey(key, HiddenKeys.documentOffset(key));
     }
 
     /** Visits a user's copies until the visitor returns false. */
     public void forEachCopy(int user, Predicate<Record> visitor) {
-        forEach(RetainedKeys.copies(user), cursor -> visitor.test(record(cursor.key(), cursor.value())));
+        forEach(HiddenKeys.copies(user), cursor -> visitor.test(record(cursor.key(), cursor.value())));
     }
 
     public @Nullable Suspension suspension(int user, DocumentKey key) {
-        byte[] stored = RetainedKeys.suspension(user, image.collection(key.collection()), key.id());
-        byte[] value = image.snapshot().get(stored);
-        return value == null ? null : Corruption.read(stored, () -> Suspension.read(value));
+        byte[] stored = HiddenKeys.suspension(user, image.collection(key.collection()), key.id());
+        return readRow(stored, Suspension::read);
     }
 
     /** Visits a user's suspended copies until the visitor returns false. Returns whether all were visited. */
@@ -208,12 +214,12 @@ public final class RetainedDocuments {
 
     /** As above, starting at a document, or at the first one if that is null. */
     public boolean forEachSuspension(int user, @Nullable DocumentKey from, Predicate<Suspended> visitor) {
-        byte[] prefix = RetainedKeys.suspensions(user);
+        byte[] prefix = HiddenKeys.suspensions(user);
         byte[] start =
-                from == null ? prefix : RetainedKeys.suspension(user, image.collection(from.collection()), from.id());
+                from == null ? prefix : HiddenKeys.suspension(user, image.collection(from.collection()), from.id());
         return forEach(prefix, start, cursor -> {
             byte[] key = cursor.key();
-            Suspension suspension = Corruption.read(key, () -> Suspension.read(cursor.value()));
+            Suspension suspension = decode(key, cursor.value(), Suspension::read);
             return visitor.test(new Suspended(document(key), suspension));
         });
     }
@@ -246,10 +252,10 @@ public final class RetainedDocuments {
      * @param last the entry after which to start; null starts at the first
      */
     public List<Entry> after(@Nullable Entry last, int max) {
-        byte[] prefix = RetainedKeys.prefix(RetainedKeys.ORDER);
+        byte[] prefix = HiddenKeys.prefix(HiddenKeys.ORDER);
         byte[] from = last == null
                 ? prefix
-                : Keys.after(RetainedKeys.order(last.commit, image.collection(last.key.collection()), last.key.id()));
+                : Keys.after(HiddenKeys.order(last.commit, image.collection(last.key.collection()), last.key.id()));
         List<Entry> entries = new ArrayList<>();
         try (Cursor cursor = image.snapshot().scan(from, Keys.after(prefix), false)) {
             while (entries.size() < max && cursor.next()) {
@@ -261,7 +267,7 @@ public final class RetainedDocuments {
 
     /** Visits the documents whose copies were retained after this commit. */
     public void forEachAfter(long commit, Consumer<DocumentKey> visitor) {
-        byte[] prefix = RetainedKeys.prefix(RetainedKeys.ORDER);
+        byte[] prefix = HiddenKeys.prefix(HiddenKeys.ORDER);
         byte[] from = new ByteWriter().bytes(prefix).fixed64(commit + 1).toByteArray();
         try (Cursor cursor = image.snapshot().scan(from, Keys.after(prefix), false)) {
             while (cursor.next()) {
@@ -273,6 +279,78 @@ public final class RetainedDocuments {
     /** Returns the entry that a key of the order of evictions stands for. */
     public Entry entry(byte[] key) {
         long commit = Corruption.read(key, () -> Keys.reader(key).skip(1).fixed64());
-        return new Entry(commit, image.documentKey(key, 2 + Long.BYTES));
+        return new Entry(commit, document(key));
+    }
+
+    // ---- delivered copies
+
+    /** Returns the number of delivered evictions, and the size of their copies with their blobs. */
+    public Size deliveredSize() {
+        Size size = readRow(HiddenKeys.prefix(HiddenKeys.DELIVERED_SIZE), in -> new Size(in.varint(), in.varint()));
+        return size == null ? Size.NONE : size;
+    }
+
+    public @Nullable Record deliveredCopy(DocumentKey key) {
+        return read(HiddenKeys.DELIVERED, key);
+    }
+
+    public @Nullable DeliveredEviction delivered(DocumentKey key) {
+        return readRow(key(HiddenKeys.DELIVERY, key), in -> DeliveredEviction.read(key, in));
+    }
+
+    public void forEachDelivered(Consumer<DeliveredEviction> visitor) {
+        forEach(HiddenKeys.prefix(HiddenKeys.DELIVERY), cursor -> {
+            visitor.accept(
+                    decode(cursor.key(), cursor.value(), in -> DeliveredEviction.read(document(cursor.key()), in)));
+            return true;
+        });
+    }
+
+    /** Returns null unless a server may have lost the document's delivered changes. */
+    public @Nullable DeliveryDoubt doubt(DocumentKey key) {
+        return readRow(key(HiddenKeys.DOUBT, key), DeliveryDoubt::read);
+    }
+
+    /**
+     * Visits the delivered evictions in doubt until the visitor returns false.
+     *
+     * @param last the document after which to start; null starts at the first
+     */
+    public void forEachInDoubt(@Nullable DocumentKey last, Predicate<DeliveredEviction> visitor) {
+        byte[] prefix = HiddenKeys.prefix(HiddenKeys.DOUBT);
+        forEach(prefix, last == null ? prefix : Keys.after(key(HiddenKeys.DOUBT, last)), cursor -> {
+            DeliveredEviction entry = delivered(document(cursor.key()));
+            return entry == null || visitor.test(entry);
+        });
+    }
+
+    /** @param doubt null ends the doubt */
+    public SidePut putDoubt(DocumentKey key, @Nullable DeliveryDoubt doubt) {
+        return new SidePut(key(HiddenKeys.DOUBT, key), doubt == null ? null : doubt.encode());
+    }
+
+    /** Returns the store id that this server had in the last session, or null if there was no session. */
+    public @Nullable StoreId storeOf(byte[] server) {
+        return readRow(HiddenKeys.server(server), in -> StoreId.of(in.bytes(StoreId.LENGTH)));
+    }
+
+    byte[] key(byte kind, DocumentKey document) {
+        return HiddenKeys.of(kind, image.collection(document.collection()), document.id());
+    }
+
+    private <T> @Nullable T readRow(byte[] key, Function<ByteReader, T> reader) {
+        byte[] value = image.snapshot().get(key);
+        return value == null ? null : decode(key, value, reader);
+    }
+
+    /** Decodes the value of a {@link SidePut}. */
+    static <T> T decode(byte[] key, byte[] value, Function<ByteReader, T> reader) {
+        return Corruption.read(key, () -> {
+            ByteReader in = new ByteReader(value);
+            in.varint(); // the commit
+            T decoded = reader.apply(in);
+            in.expectEnd();
+            return decoded;
+        });
     }
 }

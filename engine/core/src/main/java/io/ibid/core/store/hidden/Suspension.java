@@ -1,7 +1,9 @@
-package io.ibid.core.store.image;
+package io.ibid.core.store.hidden;
 
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.store.record.RetainedKeys;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 
@@ -17,7 +19,7 @@ import io.ibid.core.value.ByteWriter;
 public record Suspension(long after, long upTo, boolean wasVisible) {
     public SidePut put(Image image, int user, DocumentKey key) {
         return new SidePut(
-                RetainedKeys.suspension(user, image.collection(key.collection()), key.id()),
+                HiddenKeys.suspension(user, image.collection(key.collection()), key.id()),
                 new ByteWriter(24)
                         .varint(after)
                         .varint(upTo)
@@ -26,14 +28,10 @@ public record Suspension(long after, long upTo, boolean wasVisible) {
     }
 
     public static SidePut removal(Image image, int user, DocumentKey key) {
-        return new SidePut(RetainedKeys.suspension(user, image.collection(key.collection()), key.id()), null);
+        return new SidePut(HiddenKeys.suspension(user, image.collection(key.collection()), key.id()), null);
     }
 
-    public static Suspension read(byte[] stored) {
-        ByteReader in = new ByteReader(stored);
-        in.varint(); // the commit of the side put
-        Suspension suspension = new Suspension(in.varint(), in.varint(), in.varint(1) == 1);
-        in.expectEnd();
-        return suspension;
+    static Suspension read(ByteReader in) {
+        return new Suspension(in.varint(), in.varint(), in.varint(1) == 1);
     }
 }

@@ -1,11 +1,14 @@
-package io.ibid.core.store.decision;
+package io.ibid.core.store.hidden;
 
 import io.ibid.core.auth.Permissions;
-import io.ibid.core.store.change.Change;
+import io.ibid.core.store.hidden.HiddenCopies.Copy;
+import io.ibid.core.store.hidden.KeptEviction.Extent;
 import io.ibid.core.store.image.ChangeValue;
+import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
-import io.ibid.core.store.image.RetainedDocuments.Copy;
+import io.ibid.core.store.image.Stub;
+import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
@@ -17,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * Decides which data one change keeps of the delivered documents that it evicts. In total it keeps at most what the
  * {@link KeepingPolicy} allows, and nothing on a full disk. Confined to the holder of the write lock.
  */
-final class Keeper {
+public final class Keeper {
     /** The approximate size of an entry without a copy. */
     private static final int ENTRY_BYTES = 100;
 
     /** The free space is checked in steps of at least this size. */
     private static final long SPACE_STEP_BYTES = 64 << 10;
 
-    private final Head head;
+    private final long wallMs;
     private final Image image;
     private final DeliveryStatus delivery;
 
@@ -39,14 +42,45 @@ final class Keeper {
     private long freeBytes;
     private boolean isDiskFull;
 
-    Keeper(Head head, DeliveryStatus delivery) {
-        this.head = head;
-        this.image = head.image();
+    public Keeper(Image image, long wallMs, DeliveryStatus delivery) {
+        this.image = image;
+        this.wallMs = wallMs;
         this.delivery = delivery;
     }
 
+    /** Whether the next write of an evicted document continues from this copy of it. */
+    public static boolean isContinued(Stub stub, Record copy) {
+        return stub.continuesFrom(copy.vv()) && !StoreThreshold.CONTINUED_COPY_BYTES.isExceededBy(copy.sizeBytes());
+    }
+
+    /** As {@link #ofStored}, for a document that the app evicts and may write again. */
+    public @Nullable KeptEviction ofEvicted(Record record, Stub stub) {
+        KeptEviction kept = ofStored(record);
+        // Without a remote peer, the document's actors pile up nowhere.
+        return isContinued(stub, record) && Stubs.hasRemotePeers(image.snapshot()) ? withCopy(kept, record) : kept;
+    }
+
+    private @Nullable KeptEviction withCopy(@Nullable KeptEviction kept, Record record) {
+        if ((kept != null && kept.hasCopy()) || !tryReserve(record.sizeBytes())) {
+            return kept;
+        }
+        return new KeptEviction(wallMs, kept == null ? 0 : kept.commit(), kept != null, Extent.DOCUMENT);
+    }
+
+    /**
+     * Returns what to keep of a document whose undelivered changes the app gives up, or null for nothing.
+     *
+     * @param lastCommitMax no later commit is delivered, whatever the acknowledgements say
+     */
+    public @Nullable KeptEviction ofGivenUp(DocumentKey key, long lastCommitMax) {
+        long deliveredUpTo = Math.min(lastCommitMax, delivery.settledUpTo(key));
+        return delivery.endsAtServer(key.collection()) && deliveredUpTo > 0 && tryReserve(0)
+                ? new KeptEviction(wallMs, deliveredUpTo, true, Extent.EARLIER_EVENTS)
+                : null;
+    }
+
     /** Returns what to keep of a stored document without undelivered changes, or null for nothing. */
-    Change.@Nullable Keep ofStored(Record record) {
+    public @Nullable KeptEviction ofStored(Record record) {
         DocumentKey key = record.key();
         if (!delivery.endsAtServer(key.collection()) || !wasDeliveredFromHere(record)) {
             return null;
@@ -68,18 +102,29 @@ final class Keeper {
     }
 
     /** Returns what to keep of retained copies that a remote peer has confirmed, or null for nothing. */
-    Change.@Nullable Keep ofReleased(DocumentKey key, List<Copy> copies) {
+    public @Nullable KeptEviction ofReleased(DocumentKey key, List<Copy> copies) {
+        KeptEviction kept = ofConfirmed(key, copies);
+        Stub stub = Eviction.stubOf(image.eviction(image.collection(key.collection()), key.id()));
+        Copy first = copies.getFirst();
+        boolean isContinued = copies.size() == 1
+                && isContinued(stub, first.record())
+                && new HiddenCopies(image).toMerge(key) != null
+                && first.user() == LoginTable.presentNumber(image);
+        return isContinued ? withCopy(kept, first.record()) : kept;
+    }
+
+    private @Nullable KeptEviction ofConfirmed(DocumentKey key, List<Copy> copies) {
         if (!delivery.endsAtServer(key.collection())) {
             return null;
         }
         if (copies.stream().anyMatch(this::isForbiddenDeletion)) {
             // An earlier login may have delivered the deletion. Its version then lets the device list a loss.
-            return rightsHistory().covers(key) ? keepVersion(head.commitId()) : null;
+            return rightsHistory().covers(key) ? keepVersion(image.head().commit()) : null;
         }
         // The acknowledgement of a suspended copy comes later than its commit.
         return keep(
                 key,
-                head.commitId(),
+                image.head().commit(),
                 copies.stream().mapToLong(copy -> copy.record().sizeBytes()).sum());
     }
 
@@ -95,7 +140,7 @@ final class Keeper {
                                 && !LoginTable.permissionsOf(image, user).mayWrite(key.collection(), key.id()));
     }
 
-    private Change.@Nullable Keep keep(DocumentKey key, long commit, long bytes) {
+    private @Nullable KeptEviction keep(DocumentKey key, long commit, long bytes) {
         KeepingPolicy policy = delivery.keeping();
         if (permissions == null) {
             permissions = LoginTable.presentPermissions(image);
@@ -106,11 +151,11 @@ final class Keeper {
         if (!hasCopy) {
             return keepVersion(commit);
         }
-        return tryReserve(bytes) ? new Change.Keep(head.wallMs(), commit, true) : null;
+        return tryReserve(bytes) ? new KeptEviction(wallMs, commit, true, Extent.DOCUMENT_AND_BLOBS) : null;
     }
 
-    private Change.@Nullable Keep keepVersion(long commit) {
-        return tryReserve(0) ? new Change.Keep(head.wallMs(), commit, false) : null;
+    private @Nullable KeptEviction keepVersion(long commit) {
+        return tryReserve(0) ? new KeptEviction(wallMs, commit, true, Extent.VERSION) : null;
     }
 
     /** Counts one more entry, with a copy of this size, if both fit. */

@@ -1,4 +1,4 @@
-package io.ibid.core.store.decision;
+package io.ibid.core.store.hidden;
 
 import java.util.function.LongPredicate;
 

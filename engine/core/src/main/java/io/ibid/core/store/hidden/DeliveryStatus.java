@@ -1,7 +1,5 @@
-package io.ibid.core.store.decision;
+package io.ibid.core.store.hidden;
 
-import io.ibid.core.store.image.RetainedDocuments;
-import io.ibid.core.store.image.Suspension;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -96,12 +94,12 @@ public interface DeliveryStatus {
      * Whether a blob's token belongs to the undelivered changes of its document. A token that was relayed, or delivered
      * before them, does not.
      */
-    default boolean awaitsToken(RetainedDocuments retained, Record record, UndeliveredBlobTable.Entry content) {
+    default boolean awaitsToken(HiddenCopies retained, Record record, UndeliveredBlobTable.Entry content) {
         return content.commit() == 0 ? !content.author().isEmpty() : awaitsChange(retained, record, content.commit());
     }
 
     /** Whether the change that a commit has made to a document is undelivered. */
-    default boolean awaitsChange(RetainedDocuments retained, Record record, long commit) {
+    default boolean awaitsChange(HiddenCopies retained, Record record, long commit) {
         // While another user was logged in, acknowledgements have passed a suspended copy.
         Suspension suspension = retained.suspension(retained.presentUser(), record.key());
         return !isSettled(record, commit)

@@ -1,28 +1,36 @@
-package io.ibid.core.store.image;
+package io.ibid.core.store.hidden;
 
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The record of a document that this store has changed, delivered to a server, and evicted. At first it has a copy with
- * its attachments, later perhaps only the copy, and in the end only the version. Immutable.
+ * The state of a delivered copy. At first the copy has its attachments, later perhaps only the document is left, and in
+ * the end only its version. Immutable.
  *
  * @param evictedAtMs the wall time of the last eviction
  * @param commit a server whose resume token has reached this commit has the changes
+ * @param isAtServer whether a server has acknowledged the changes. If none has, the version ends with the copy
  * @param uncopied the delivered version that the copy does not cover, which can be reported as lost but not sent again;
  *     empty for none
  * @param copy {@link Copy#NONE} for none
  */
-public record DeliveredEviction(DocumentKey key, long evictedAtMs, long commit, VersionVector uncopied, Copy copy) {
+public record DeliveredEviction(
+        DocumentKey key, long evictedAtMs, long commit, boolean isAtServer, VersionVector uncopied, Copy copy) {
 
     /** @param blobs the attachments that are kept with the copy */
     public record Copy(VersionVector version, long documentBytes, List<AttachmentId> blobs, long blobBytes) {
         public static final Copy NONE = new Copy(VersionVector.EMPTY, 0, List.of(), 0);
+
+        static Copy of(Record record) {
+            return new Copy(record.vv(), record.sizeBytes(), List.of(), 0);
+        }
 
         public long bytes() {
             return documentBytes + blobBytes;
@@ -33,13 +41,18 @@ public record DeliveredEviction(DocumentKey key, long evictedAtMs, long commit, 
         return !copy.version.isEmpty();
     }
 
+    /** Returns what the entry adds to {@link HiddenCopies#deliveredSize}. */
+    public static HiddenCopies.Size sizeOf(@Nullable DeliveredEviction entry) {
+        return entry == null ? HiddenCopies.Size.NONE : new HiddenCopies.Size(1, entry.copy.bytes());
+    }
+
     /** Returns all delivered events. */
     public VersionVector version() {
         return uncopied.join(copy.version);
     }
 
     public DeliveredEviction with(Copy other) {
-        return new DeliveredEviction(key, evictedAtMs, commit, uncopied, other);
+        return new DeliveredEviction(key, evictedAtMs, commit, isAtServer, uncopied, other);
     }
 
     public DeliveredEviction withoutBlobs() {
@@ -48,7 +61,8 @@ public record DeliveredEviction(DocumentKey key, long evictedAtMs, long commit, 
 
     /** Drops the copy, but keeps its version. */
     public DeliveredEviction withoutCopy() {
-        return new DeliveredEviction(key, evictedAtMs, commit, version(), Copy.NONE);
+        return new DeliveredEviction(
+                key, evictedAtMs, commit, isAtServer, isAtServer ? version() : uncopied, Copy.NONE);
     }
 
     byte[] encode() {
@@ -57,7 +71,7 @@ public record DeliveredEviction(DocumentKey key, long evictedAtMs, long commit, 
         copy.version.write(out);
         out.varint(copy.documentBytes).varint(copy.blobBytes).varint(copy.blobs.size());
         copy.blobs.forEach(id -> out.bytes(id.bytes()));
-        return out.toByteArray();
+        return (isAtServer ? out : out.u8(0)).toByteArray();
     }
 
     static DeliveredEviction read(DocumentKey key, ByteReader in) {
@@ -72,6 +86,11 @@ public record DeliveredEviction(DocumentKey key, long evictedAtMs, long commit, 
             blobs.add(AttachmentId.of(in.bytes(AttachmentId.LENGTH)));
         }
         return new DeliveredEviction(
-                key, evictedAtMs, commit, uncopied, new Copy(copied, documentBytes, blobs, blobBytes));
+                key,
+                evictedAtMs,
+                commit,
+                in.remaining() == 0 || in.varint(1) == 1,
+                uncopied,
+                new Copy(copied, documentBytes, blobs, blobBytes));
     }
 }

@@ -17,18 +17,18 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.check.Finding;
-import io.ibid.core.store.decision.DeliveryStatus;
 import io.ibid.core.store.decision.HintFields;
 import io.ibid.core.store.decision.ReleaseDecision;
 import io.ibid.core.store.decision.Retention;
 import io.ibid.core.store.decision.WriteSettings;
-import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.hidden.DeliveryStatus;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.store.record.StoreId;
 import java.util.List;
 import java.util.TreeMap;
@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how EVICT retains changes that no remote peer has yet. */
-class RetainedDocumentsTest {
+class HiddenCopiesTest {
     private final TestStore store = new TestStore(1);
     private long deliveredUpTo;
 
@@ -69,7 +69,7 @@ class RetainedDocumentsTest {
                 ReadSettings.SHOWN, 1 << 20, 1 << 20, HintFields.NONE, new Retention(documents, status));
     }
 
-    private List<RetainedDocuments.Entry> retained() {
+    private List<HiddenCopies.Entry> retained() {
         try (Published now = store.store.published()) {
             return now.retained().after(null, Integer.MAX_VALUE);
         }
@@ -81,7 +81,7 @@ class RetainedDocumentsTest {
         }
     }
 
-    private void release(List<RetainedDocuments.Entry> entries) {
+    private void release(List<HiddenCopies.Entry> entries) {
         store.write((Change) new ReleaseDecision(entries, DeliveryStatus.NONE).decide(store.store.head()));
     }
 
@@ -93,7 +93,7 @@ class RetainedDocumentsTest {
         long commit = store.evict("unsynced");
 
         assertThat(store.scan(CARS)).isEmpty();
-        assertThat(retained()).containsExactly(new RetainedDocuments.Entry(commit, key("unsynced")));
+        assertThat(retained()).containsExactly(new HiddenCopies.Entry(commit, key("unsynced")));
         release(retained());
         assertThat(retained()).isEmpty();
         assertThat(store.check()).isEmpty();
@@ -118,7 +118,7 @@ class RetainedDocumentsTest {
     void a_rewritten_document_starts_empty_and_a_late_confirmation_does_not_release_its_next_copy() {
         store.upsert("{\"_id\":\"a\",\"first\":1}");
         store.evict("a");
-        List<RetainedDocuments.Entry> inFlight = retained();
+        List<HiddenCopies.Entry> inFlight = retained();
         store.upsert("{\"_id\":\"a\",\"second\":2}");
         assertThat(store.read("a")).isEqualTo("{\"_id\":\"a\",\"second\":2}");
         store.evict("a");
@@ -171,7 +171,7 @@ class RetainedDocumentsTest {
         });
 
         assertThat(store.scan(CARS)).containsExactly("{\"_id\":\"b\"}");
-        assertThat(retained()).extracting(RetainedDocuments.Entry::key).containsExactly(key("a"), key("c"));
+        assertThat(retained()).extracting(HiddenCopies.Entry::key).containsExactly(key("a"), key("c"));
     }
 
     @Test
@@ -205,8 +205,8 @@ class RetainedDocumentsTest {
         store.upsert("{\"_id\":\"a\"}");
         long commit = store.evict("a");
         Batch damage = new Batch();
-        damage.removeOnce(RetainedKeys.order(commit, 1, id("a")));
-        damage.remove(RetainedKeys.size(1));
+        damage.removeOnce(HiddenKeys.order(commit, 1, id("a")));
+        damage.remove(HiddenKeys.size(1));
         store.storage.write(damage);
 
         assertThat(store.check()).extracting(Finding::table).containsExactly("retained", "retained");

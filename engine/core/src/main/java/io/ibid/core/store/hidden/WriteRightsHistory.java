@@ -1,4 +1,4 @@
-package io.ibid.core.store.decision;
+package io.ibid.core.store.hidden;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.SetMembers;
@@ -54,7 +54,7 @@ public final class WriteRightsHistory {
     }
 
     /** Adds the present login's rules to the stored history, before another login replaces them. */
-    static SidePut addPresent(Image image) {
+    public static SidePut addPresent(Image image) {
         LoginTable.User present = LoginTable.present(image);
         List<Value> former = LoginTable.formerRights(image);
         if (present == null || former == null) {
@@ -72,7 +72,7 @@ public final class WriteRightsHistory {
     }
 
     /** Adds values that leave the present sets. In one change, these writes must follow that of {@link #addPresent}. */
-    static List<SidePut> addValues(Image image, SetMembers lost) {
+    public static List<SidePut> addValues(Image image, SetMembers lost) {
         SetRows rows = SetTable.former(image);
         List<Value> former = LoginTable.formerRights(image);
         if (former == null || former.containsAll(EVERYTHING)) {

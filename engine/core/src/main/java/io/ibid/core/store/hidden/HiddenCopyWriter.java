@@ -1,0 +1,322 @@
+package io.ibid.core.store.hidden;
+
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Arrivals;
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.Document;
+import io.ibid.core.crdt.DocumentBounds;
+import io.ibid.core.crdt.Known;
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.store.hidden.HiddenCopies.Copy;
+import io.ibid.core.store.hidden.HiddenCopies.Size;
+import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.FormerIdentities;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.ReferenceTrust;
+import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.UndeliveredBlobTable;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.Corruption;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Encoded;
+import io.ibid.core.store.record.HiddenKeys;
+import io.ibid.core.store.record.Record;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the {@link HiddenCopies} for one change. Each document has at most one release, and then at most one new copy.
+ */
+public final class HiddenCopyWriter {
+    private final Image base;
+    private final HiddenCopies before;
+    private final Batch batch;
+    private final long commit;
+    private final Function<Document, Encoded> encoder;
+    private final DeliveredEditor delivered;
+    private final SortedMap<String, Size> changedSizes = new TreeMap<>();
+
+    /** The copies that remain of the documents for which {@link #release} was called. */
+    private final SortedMap<DocumentKey, List<Copy>> remaining = new TreeMap<>();
+
+    /** The blobs that the app gives up, by document. No delivered copy keeps them. */
+    private final SortedMap<DocumentKey, List<AttachmentId>> givenUp = new TreeMap<>();
+
+    /** @param encoder encodes a document whose new events have the commit {@link Arrivals#PENDING} */
+    public HiddenCopyWriter(Image base, Batch batch, long commit, Function<Document, Encoded> encoder) {
+        this.base = base;
+        this.before = new HiddenCopies(base);
+        this.batch = batch;
+        this.commit = commit;
+        this.encoder = encoder;
+        this.delivered = new DeliveredEditor(base, side -> side.writeTo(batch, commit));
+    }
+
+    /** As {@link HiddenCopies#toMerge}, before this change. */
+    public @Nullable Record toMerge(DocumentKey key) {
+        return before.toMerge(key);
+    }
+
+    /** Returns the document's copies, without those that were released. */
+    public List<Copy> copies(DocumentKey key) {
+        List<Copy> left = remaining.get(key);
+        return left == null ? before.copies(key) : left;
+    }
+
+    public boolean hasReleased(DocumentKey key) {
+        return remaining.containsKey(key);
+    }
+
+    /** Retains a copy for the present user. It replaces that user's previous copy, whose changes it must include. */
+    public void retain(DocumentKey key, Encoded copy) {
+        int collection = number(key);
+        int user = before.presentUser();
+        Record now = put(user, key, copy);
+        batch.put(HiddenKeys.order(commit, collection, key.id()), new byte[0]);
+
+        replace(key, List.of(user), new Copy(user, now));
+        ReferenceTrust.retain(base, batch, now);
+        Set<AttachmentId> known = HiddenCopies.references(before.copies(key));
+        known.addAll(References.of(base.record(key)));
+        Record changed = before.copies(key).isEmpty() ? base.record(key) : null;
+        new UndeliveredBlobTable(base).write(batch, commit, known, changed, now, true);
+    }
+
+    private Record put(int holder, DocumentKey key, Encoded copy) {
+        byte[] stored = HiddenKeys.copy(holder, number(key), key.id());
+        byte[] value = copy.at(commit);
+        batch.put(stored, value);
+        return Record.read(base.names(), stored, key, value);
+    }
+
+    /** Drops the copies of these users, and returns them. */
+    public List<Copy> release(DocumentKey key, List<Integer> users) {
+        List<Copy> released =
+                copies(key).stream().filter(copy -> users.contains(copy.user())).toList();
+        for (Copy copy : released) {
+            batch.remove(HiddenKeys.copy(copy.user(), number(key), key.id()));
+            if (before.suspension(copy.user(), key) != null) {
+                batch.remove(HiddenKeys.suspension(copy.user(), number(key), key.id()));
+            }
+        }
+        if (!released.isEmpty()) {
+            remaining.put(key, replace(key, users, null));
+        }
+        return released;
+    }
+
+    /** Drops the copy that a document has been merged with, if there is one. */
+    public void releaseMerged(DocumentKey key) {
+        if (toMerge(key) != null) {
+            release(key, List.of(before.presentUser()));
+            remaining.remove(key); // a unit may bring back any number of documents
+        }
+    }
+
+    /**
+     * Updates the order, sizes and references when these users' copies are removed and a new one is added. Returns the
+     * resulting copies.
+     */
+    private List<Copy> replace(DocumentKey key, List<Integer> users, @Nullable Copy added) {
+        int collection = number(key);
+        Size size = changedSizes.computeIfAbsent(
+                key.collection(), name -> before.sizes().getOrDefault(name, Size.NONE));
+        List<Copy> old = copies(key);
+        List<Copy> now = new ArrayList<>();
+        for (Copy copy : old) {
+            if (users.contains(copy.user())) {
+                batch.removeOnce(HiddenKeys.order(copy.record().commit(), collection, key.id()));
+                size = size.minus(Size.of(copy.record()));
+            } else {
+                now.add(copy);
+            }
+        }
+        if (added != null) {
+            now.add(added);
+            size = size.plus(Size.of(added.record()));
+        }
+        changedSizes.put(key.collection(), size);
+        References.write(
+                batch,
+                id -> HiddenKeys.reference(HiddenKeys.REFERENCE, id, collection, key.id()),
+                HiddenCopies.references(old),
+                HiddenCopies.references(now));
+        return now;
+    }
+
+    private int number(DocumentKey key) {
+        return base.names().collections.number(key.collection());
+    }
+
+    // ---- delivered copies
+
+    /** Must precede the documents of the change. */
+    public void giveUp(ReferenceTrust.Reference token) {
+        givenUp.computeIfAbsent(token.document(), first -> new ArrayList<>()).add(token.id());
+    }
+
+    /** Records an evicted version. If its delivery is in doubt, sync may not have sent it yet. */
+    public void keepEvicted(Record record, KeptEviction keep) {
+        keep(record.key(), List.of(record), keep);
+        if (keep.hasCopy() && before.doubt(record.key()) == DeliveryDoubt.VERSION) {
+            before.putDoubt(record.key(), DeliveryDoubt.COPY_AND_VERSION).writeTo(batch, commit);
+        }
+    }
+
+    /** Records versions of a document as delivered, merged with the record of an earlier eviction. */
+    public void keep(DocumentKey key, List<Record> versions, KeptEviction keep) {
+        DeliveredEviction earlier = before.delivered(key);
+        boolean isPartial = keep.extent() == KeptEviction.Extent.EARLIER_EVENTS;
+        VersionVector events = versions.stream()
+                .map(version -> isPartial ? ownEventsUpTo(version, keep.commit()) : version.vv())
+                .reduce(
+                        earlier == null
+                                ? VersionVector.EMPTY
+                                : earlier.withoutCopy().version(),
+                        VersionVector::join);
+        if (events.isEmpty() && isPartial) {
+            return;
+        }
+        DeliveredEviction.Copy copy = DeliveredEviction.Copy.NONE;
+        if (keep.hasCopy()) {
+            copy = writeCopy(key, versions, earlier, keep.extent() == KeptEviction.Extent.DOCUMENT_AND_BLOBS);
+        } else if (isPartial && earlier != null) {
+            copy = describe(key, earlier.copy(), earlier.copy().blobs());
+        }
+        givenUp.remove(key);
+        delivered.replace(
+                key,
+                earlier,
+                new DeliveredEviction(
+                        key,
+                        isPartial && earlier != null ? earlier.evictedAtMs() : keep.wallMs(),
+                        Math.max(keep.commit(), earlier == null ? 0 : earlier.commit()),
+                        keep.isAtServer() || (earlier != null && earlier.isAtServer()),
+                        beyond(events, copy.version()),
+                        copy));
+    }
+
+    /** A document records the commits only of the events that still have an effect. */
+    private VersionVector ownEventsUpTo(Record version, long lastCommit) {
+        Predicate<Actor> isOwn = FormerIdentities.actors(base);
+        Arrivals arrivals = version.document().arrivals();
+        return IntStream.range(0, arrivals.size())
+                .filter(i -> arrivals.commit(i) <= lastCommit
+                        && isOwn.test(arrivals.dot(i).actor()))
+                .mapToObj(i -> VersionVector.EMPTY.with(arrivals.dot(i)))
+                .reduce(VersionVector.EMPTY, VersionVector::join);
+    }
+
+    /** Returns the entries of a version that another does not cover. */
+    static VersionVector beyond(VersionVector version, VersionVector other) {
+        return IntStream.range(0, version.size())
+                .mapToObj(i -> VersionVector.of(version.actor(i), version.hlc(i)))
+                .filter(events -> !events.isAtMost(other))
+                .reduce(VersionVector.EMPTY, VersionVector::join);
+    }
+
+    private DeliveredEviction.Copy writeCopy(
+            DocumentKey key, List<Record> versions, @Nullable DeliveredEviction earlier, boolean addsBlobs) {
+        Document document = versions.getFirst().document();
+        versions.stream().skip(1).forEach(other -> mergeIfFits(document, other));
+        if (earlier != null && !earlier.copy().version().isAtMost(document.vv())) {
+            mergeIfFits(document, deliveredCopy(key));
+        }
+        Record copy = put(HiddenKeys.DELIVERED, key, encoder.apply(document));
+        List<AttachmentId> blobs = new ArrayList<>();
+        for (AttachmentId id : References.of(copy)) {
+            // The eviction drops the marks of unconfirmed tokens, so only confirmed tokens may still grant access.
+            boolean isConfirmed = addsBlobs
+                            && versions.stream()
+                                    .anyMatch(version -> References.of(version).contains(id))
+                    ? !ReferenceTrust.isUnconfirmed(base, id, key)
+                    : earlier != null && earlier.copy().blobs().contains(id);
+            if (isConfirmed) {
+                blobs.add(id);
+            }
+        }
+        return describe(key, DeliveredEviction.Copy.of(copy), blobs);
+    }
+
+    /** Returns the copy with those of the blobs that are complete here, and that the app has not given up. */
+    private DeliveredEviction.Copy describe(DocumentKey key, DeliveredEviction.Copy copy, List<AttachmentId> blobs) {
+        List<AttachmentId> kept = new ArrayList<>();
+        long blobBytes = 0;
+        for (AttachmentId id : blobs) {
+            BlobTable.Head head = BlobTable.head(base.snapshot(), id);
+            if (head != null
+                    && head.isWhole()
+                    && !givenUp.getOrDefault(key, List.of()).contains(id)) {
+                kept.add(id);
+                blobBytes += head.length();
+            }
+        }
+        return new DeliveredEviction.Copy(copy.version(), copy.documentBytes(), kept, blobBytes);
+    }
+
+    private static void mergeIfFits(Document document, Record other) {
+        Delta delta = other.document().extract(Known.NOTHING);
+        if (DocumentBounds.fits(document, delta)) {
+            document.merge(delta, Arrivals.PENDING);
+        }
+    }
+
+    /** Moves a delivered copy to the present user, whose retained copy it joins. */
+    public void redeliver(DocumentKey key) {
+        DeliveredEviction entry = Objects.requireNonNull(before.delivered(key));
+        Record undelivered = before.get(key);
+        Document document = undelivered == null ? new Document() : undelivered.document();
+        document.merge(deliveredCopy(key).document().extract(Known.NOTHING), Arrivals.PENDING);
+
+        Set<AttachmentId> known = HiddenCopies.references(before.copies(key));
+        known.addAll(References.of(base.record(key)));
+        known.addAll(entry.copy().blobs());
+        for (AttachmentId id : References.of(Record.of(key, document))) {
+            if (!known.contains(id)) {
+                ReferenceTrust.mark(id, key).writeTo(batch, commit);
+            }
+        }
+        delivered.replace(key, entry, entry.with(DeliveredEviction.Copy.NONE));
+        retain(key, encoder.apply(document));
+    }
+
+    private Record deliveredCopy(DocumentKey key) {
+        Record copy = before.deliveredCopy(key);
+        if (copy == null) {
+            throw Corruption.of(
+                    before.key(HiddenKeys.DELIVERED_COPY, key), "the copy of a delivered eviction is missing", null);
+        }
+        return copy;
+    }
+
+    /** Writes what is known only after the last document. */
+    public void finish() {
+        for (DocumentKey key : givenUp.keySet()) {
+            DeliveredEviction entry = before.delivered(key);
+            if (entry != null) {
+                delivered.replace(
+                        key,
+                        entry,
+                        entry.with(describe(key, entry.copy(), entry.copy().blobs())));
+            }
+        }
+        delivered.finish();
+        changedSizes.forEach((collection, size) -> {
+            byte[] key = HiddenKeys.size(base.names().collections.number(collection));
+            if (size.documents() == 0) {
+                batch.remove(key);
+            } else {
+                batch.put(key, size.encode());
+            }
+        });
+    }
+}
