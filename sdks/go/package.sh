@@ -26,9 +26,4 @@ import "embed"
 var runtimeFiles embed.FS
 END
 fi
-if [ "$IBID_PLATFORM" = linux-x64 ]; then
-  # Scripts for 0.4.0 copy the library from here.
-  mkdir -p "$module/internal/native"
-  ln -s ../../ditto/libibid.so "$module/internal/native"
-fi
 write_archive ibid-go "ibid-go-$IBID_VERSION-$IBID_PLATFORM.tar.gz"

@@ -1,18 +1,15 @@
 /** Both ends of the broadcast channels between a follower's worker and the leader's. Neither page's thread is on the way. */
-import { type Failure, names, type PageProbe, TAKEOVER_LIMIT_MS, type ToPage, type ToWorker } from '../protocol.ts';
+import { names, type PageProbe, TAKEOVER_LIMIT_MS, type ToPage, type ToWorker } from '../protocol.ts';
 import { released } from './election.ts';
 import { observeLongTasks } from './progress.ts';
 import type { Post, Sessions } from './sessions.ts';
-import { admission, isFromLegacyLeader, type Join } from './terms.ts';
+import { admission, type Join } from './terms.ts';
 
 const HEARTBEAT_MS = 1_000;
 /** Heartbeats are counted and not timed, so that the sleep of a device does not look like a stopped leader. */
 const MAX_MISSED_HEARTBEATS = 20;
 /** A long task has phases that show no progress, such as a sort in memory. */
 const LONG_TASK_GRACE_HEARTBEATS = 60;
-
-/** How long a tab waits for the page of a leader of version 0.3.0 to end its worker. */
-const MAX_LEGACY_WAIT_MS = 20_000;
 
 const delay = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
@@ -85,7 +82,6 @@ export class Follower {
   readonly #relay: BroadcastChannel;
   readonly #leaderPage: BroadcastChannel;
   readonly #timer: ReturnType<typeof setInterval>;
-  #legacyWait: ReturnType<typeof setTimeout> | undefined;
   #missed = { byWorker: 0, byPage: 0 };
   /** The heartbeats in which the leader's page has responded, since its worker last showed progress, less any grace. */
   #stalled = 0;
@@ -100,11 +96,7 @@ export class Follower {
       if (data === 'pong') {
         return;
       }
-      if (data.type === 'rejected' && isFromLegacyLeader(data.failure)) {
-        this.#deposeLegacyLeader(data.failure);
-      } else {
-        toPage(data);
-      }
+      toPage(data);
     };
     this.#leaderPage = new BroadcastChannel(names.pageChannel(leader));
     this.#leaderPage.onmessage = ({ data }: MessageEvent<PageProbe>) => {
@@ -113,7 +105,7 @@ export class Follower {
       } else if (data.type === 'working') {
         this.#stalled = -LONG_TASK_GRACE_HEARTBEATS;
         this.#setMissed(this.#missed.byWorker, 0);
-      } else if (data.type === 'deposed' && this.#legacyWait === undefined) {
+      } else if (data.type === 'deposed') {
         toPage(data);
       }
     };
@@ -132,20 +124,10 @@ export class Follower {
 
   stop(): void {
     clearInterval(this.#timer);
-    clearTimeout(this.#legacyWait);
     this.#setMissed(0, 0);
     this.#joins.close();
     this.#relay.close();
     this.#leaderPage.close();
-  }
-
-  /**
-   * A page of version 0.3.0 ends a worker that is reported as silent, and its followers restart too. This worker is
-   * elected during their backoff, and rejects them when they return.
-   */
-  #deposeLegacyLeader(failure: Failure): void {
-    this.#leaderPage.postMessage({ type: 'ping', silentSeconds: Number.POSITIVE_INFINITY } satisfies PageProbe);
-    this.#legacyWait = setTimeout(() => this.#toPage({ type: 'rejected', failure }), MAX_LEGACY_WAIT_MS);
   }
 
   /** A silent leader gets no further heartbeats, because it responds to the queued ones when it runs again. */

@@ -16,7 +16,7 @@ export interface Join {
   client: string;
   worker: string;
   terms: Terms;
-  /** Version 0.3.0 sends none, and takes no part in a takeover. */
+  /** A tab that sends none takes no part in a takeover. */
   opening?: Opening | undefined;
 }
 
@@ -71,11 +71,6 @@ export function admission(leader: Join, follower: Join): Admission {
 /** Returns the reason why two instances cannot share an engine, if there is one. */
 export function conflict(leader: Terms, follower: Terms): Failure | undefined {
   return wrongDatabase(leader, follower) ?? otherRelease(leader, follower);
-}
-
-/** Whether a leader of version 0.3.0 has rejected this tab. It knows no takeover. */
-export function isFromLegacyLeader({ message }: Failure): boolean {
-  return message.includes(' is already open with version 0.3.0 of ');
 }
 
 /** A tab that could not open the files must not take them from one that can. */

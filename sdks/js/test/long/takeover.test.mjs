@@ -17,21 +17,6 @@ async function siteWithReleases(t) {
   return { origin, deploy };
 }
 
-/** Answers as the leading tab of version 0.3.0 does: its worker rejects other versions, and its page ends a silent worker. */
-async function leadAsLegacy(_, directory) {
-  const { promise: ended, resolve: end } = Promise.withResolvers();
-  globalThis.channels = [new BroadcastChannel('ibid/join/old'), new BroadcastChannel('ibid/page/old')];
-  channels[0].onmessage = ({ data: { worker, terms } }) => {
-    const message = `The database in ${directory} is already open with version 0.3.0 of @ibid/sdk, and this is ${terms.version}. Close that instance, or reload its tab`;
-    const failure = { code: 'store/persistence-directory-locked', message };
-    new BroadcastChannel(`ibid/relay/old/${worker}`).postMessage({ type: 'rejected', failure });
-  };
-  channels[1].onmessage = ({ data }) => data.type === 'ping' && data.silentSeconds >= 10 && end();
-  for (const lock of [`ibid/leader/${directory}`, `ibid/term/${directory}/old`]) {
-    await new Promise((held) => navigator.locks.request(lock, () => held() ?? ended));
-  }
-}
-
 for (const name of browsers) {
   test(`releases in ${name}`, async (t) => {
     const runtime = await launch(t, name);
@@ -100,12 +85,6 @@ for (const name of browsers) {
       await until(() => old.log.includes('told'));
       await assert.rejects(incrementIn(old), TAKEN_OVER);
       assert.equal(await incrementIn(next), 1);
-    });
-
-    await t.test('a tab of version 0.3.0 gives way', async (t) => {
-      const old = await runtime.tab();
-      await old.run(leadAsLegacy, 'ditto-releases');
-      assert.equal(await incrementIn(await openTab(t)), 1);
     });
   });
 }

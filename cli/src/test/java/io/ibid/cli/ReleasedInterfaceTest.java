@@ -26,7 +26,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * release are never changed.
  */
 class ReleasedInterfaceTest {
-    static final List<String> RELEASES = List.of("0.1.0", "0.2.0", "0.3.0", "0.5.0");
+    static final List<String> RELEASES = List.of("0.6.0");
 
     @ParameterizedTest
     @FieldSource("RELEASES")

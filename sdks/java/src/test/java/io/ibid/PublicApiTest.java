@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Every member that was public when {@code public-api.txt} was last written is still public, so callers do not break
  * unnoticed. After an intended change, or to protect new members, run this test with {@code -Dibid.api.write=FILE} and
- * review the difference. The file of a release, such as {@code public-api-0.1.0.txt}, is never written again: additions
+ * review the difference. The file of a release, such as {@code public-api-0.6.0.txt}, is never written again: additions
  * pass, removals and changes fail.
  */
 class PublicApiTest {
@@ -48,10 +48,7 @@ class PublicApiTest {
 
     @Test
     void every_member_of_a_release_is_still_there() throws Exception {
-        assertThat(lostSince("/public-api-0.1.0.txt")).isEmpty();
-        assertThat(lostSince("/public-api-0.2.0.txt")).isEmpty();
-        assertThat(lostSince("/public-api-0.3.0.txt")).isEmpty();
-        assertThat(lostSince("/public-api-0.5.0.txt")).isEmpty();
+        assertThat(lostSince("/public-api-0.6.0.txt")).isEmpty();
     }
 
     /** Returns the lines of a golden file that describe no current member. */

@@ -51,7 +51,6 @@ public final class DoctorCommand implements Callable<Integer> {
 
     private static final long RETRY_MS = 250;
 
-    /** Servers up to 0.4.0 do not report this field. */
     private static final String VERIFICATION_AGE = "archiveVerificationAgeMs";
 
     @Mixin
@@ -114,10 +113,7 @@ public final class DoctorCommand implements Callable<Integer> {
         Watchdog timeout = new Watchdog(DOCTOR_TIMEOUT_MS, api::close);
         try (timeout;
                 StatementClient client = new HttpStatementClient(api)) {
-            if (!client.hasSystemCollection("sync_diagnosis")) {
-                throw CommandFailure.failure(
-                        client.place() + " runs a version of Ibid without a diagnosis; upgrade it, or use status");
-            }
+
             Findings ofSync = settledFindings(client);
             Value.Struct backups = backupStatus(api);
             Findings findings = ofSync.plus(api.getIfAvailable("connector-diagnosis"))
@@ -147,7 +143,7 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    /** Returns null for a peer, a cluster without an archive, and an earlier release. */
+    /** Returns null for a peer, and for a cluster without an archive. */
     private static Value.@Nullable Struct backupStatus(ApiClient api) {
         Value.Struct status = api.getIfAvailable("backup-status");
         return status != null && Value.of(true).equals(status.get("monitored")) ? status : null;

@@ -124,10 +124,7 @@ public final class StatusCommand implements Callable<Integer> {
         if (api == null) {
             throw CommandFailure.usage("--watch needs a running server or peer; pass --url URL");
         }
-        if (!client.hasSystemCollection("sync_diagnosis")) {
-            throw CommandFailure.failure(
-                    client.place() + " runs a version of Ibid that does not report its mesh; omit --watch");
-        }
+
         new MeshWatch(() -> new MeshWatch.State(api.call("GET", "mesh", null), Findings.read(client)))
                 .run(
                         "The mesh of " + client.place(),

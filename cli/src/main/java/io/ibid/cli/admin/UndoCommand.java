@@ -126,8 +126,7 @@ public final class UndoCommand extends ResourceCommand {
                 .put("to", to == null ? Value.NULL : point(to))
                 .put("collections", texts(collections))
                 .put("origins", texts(origins))
-                // A server of release 0.5.0 rejects this field.
-                .put("force", forced.isEmpty() ? Value.MISSING : texts(forced))
+                .put("force", texts(forced))
                 .put("erasedAttachments", textOrNull(erased))
                 .put("apply", Value.of(isApplied))
                 .build();

@@ -81,12 +81,7 @@ public final class HttpStatementClient implements StatementClient {
 
     @Override
     public @Nullable FieldShape definitionOf(String collection) {
-        HttpResponse<InputStream> response = api.send(api.request("schema"), new Cancellation());
-        if (response.statusCode() == 404) { // a release before 0.5.0
-            ApiClient.abort(response);
-            return null;
-        }
-        return schemaOf(api.object(response)).collections().get(collection);
+        return schema(new Cancellation()).collections().get(collection);
     }
 
     @Override
@@ -125,7 +120,7 @@ public final class HttpStatementClient implements StatementClient {
         return null;
     }
 
-    /** Checks the server's limit. An earlier release does not report its limit, so the default is assumed. */
+    /** Checks the server's limit.  If the key may not ask for it, the default is assumed. */
     @Override
     public @Nullable String attachmentRejection(long length) {
         long limit = whoAmI().get("maxAttachmentBytes") instanceof Value.Int(long bytes)

@@ -105,7 +105,7 @@ final class Vocabulary {
         try {
             return withinPatience(client::schema);
         } catch (IbidException | CommandFailure unavailable) {
-            return DeclaredSchema.NONE; // a server of an earlier release still offers the names in its documents
+            return DeclaredSchema.NONE; // completion still offers the names in the documents
         }
     }
 

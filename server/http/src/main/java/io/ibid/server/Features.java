@@ -80,14 +80,12 @@ import io.ibid.server.transfer.TransferHandler;
 import io.ibid.server.undo.UndoHandler;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Wires the features of a server together: every route, filter and kind of credential is added here. */
@@ -257,9 +255,9 @@ final class Features {
                         options.providers(), options.developmentToken(), !TlsChoice.isExposed(options.host()));
         PerDatabase<DatabaseProviders> providers = databases.attach(database -> new DatabaseProviders(
                 database, ofServer, database.id().equals(databases.mainId()), options.providerTimeout()));
-        Supplier<Collection<String>> releases = cluster == null ? List::of : cluster.cluster()::releases;
+
         PerDatabase<DeviceCredentials> credentials = databases.attach(database ->
-                new DeviceCredentials(database.open(), providers.of(database).current(), options.clock(), releases));
+                new DeviceCredentials(database.open(), providers.of(database).current(), options.clock()));
         verifiers.add((database, credential) -> credentials.of(database).principal(credential));
         Login login = new Login(
                 databases,
@@ -276,7 +274,7 @@ final class Features {
         }
 
         AuthorityHandler authority =
-                new AuthorityHandler(credentials, audit, options.clock(), releases, listenerAuthority::refresh);
+                new AuthorityHandler(credentials, audit, options.clock(), listenerAuthority::refresh);
         routes.add(Route.database(GET, "/api/v5/auth/authority", authority::show));
         routes.add(Route.database(POST, "/api/v5/auth/authority/rotate", authority::rotate));
         routes.add(Route.database(POST, "/api/v5/auth/authority/retire", authority::retire));

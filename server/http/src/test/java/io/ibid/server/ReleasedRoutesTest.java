@@ -40,7 +40,7 @@ class ReleasedRoutesTest {
 
     /** {@code OpenApiTest} calls each route of the table. */
     @ParameterizedTest
-    @ValueSource(strings = {"0.2.0", "0.3.0", "0.5.0"})
+    @ValueSource(strings = {"0.6.0"})
     void every_released_route_is_in_the_table_with_its_role(String release) throws Exception {
         List<String> released =
                 Files.readAllLines(Path.of("src/test/resources/io/ibid/server/routes-" + release + ".txt"));
@@ -68,7 +68,7 @@ class ReleasedRoutesTest {
             GET  | /_ditto/auth/cert                |               | 200 | "challenge"
             POST | /_ditto/auth/login               | no login      | 401 | "clientInfo"
             """)
-    void a_route_of_0_1_0_answers(String method, String path, String statement, int status, String fragment)
+    void a_released_route_answers(String method, String path, String statement, int status, String fragment)
             throws Exception {
         HttpRequest request = HttpRequest.newBuilder(
                         server.uri(path.replace("ID", attachment.id().toString())))

@@ -42,8 +42,9 @@ final class FakeServer implements AutoCloseable {
 
     private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
-            if (exchange.getRequestURI().getPath().endsWith("/schema")) { // as in a release before 0.5.0
-                exchange.sendResponseHeaders(404, -1);
+            if (exchange.getRequestURI().getPath().endsWith("/schema")) {
+                exchange.sendResponseHeaders(200, 2);
+                exchange.getResponseBody().write("{}".getBytes(StandardCharsets.UTF_8));
                 return;
             }
             paths.add(exchange.getRequestURI().getPath());

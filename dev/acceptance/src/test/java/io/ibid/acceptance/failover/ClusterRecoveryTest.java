@@ -132,8 +132,8 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void a_single_server_takes_its_archive_into_a_cluster_where_a_term_of_0_5_0_is_a_gap() throws Exception {
-        String released = ReleasedBuild.V0_5_0.classPath(folder);
+    void a_single_server_takes_its_archive_into_a_cluster_where_a_term_without_it_is_a_gap() throws Exception {
+        String released = ReleasedBuild.V0_6_0.classPath(folder);
         List<Instant> times = new ArrayList<>();
         try (LocalCluster cluster = cluster("mixed")) {
             IbidProcess current = cluster.addServer(archive());

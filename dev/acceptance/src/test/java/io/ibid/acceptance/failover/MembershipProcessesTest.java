@@ -33,8 +33,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Permissions by membership with real processes: devices of the releases, a regional server, and a cluster. */
 @Tag("long")
@@ -100,26 +98,12 @@ class MembershipProcessesTest {
         });
     }
 
-    /** Release 0.1.0 has no logins at a provider. */
     @Test
-    void older_devices_log_in_once_for_each_change_and_a_regional_server_exchanges_its_token() throws Exception {
+    void a_regional_server_exchanges_its_token() throws Exception {
         try (LocalCluster processes = new LocalCluster(folder, "unused", Child.API_KEY, LocalCluster.SMALL_JVM)) {
             IbidProcess server =
                     processes.startOutsider("central", "serve", "--peer=127.0.0.1:0", "--auth-timeout=25", provider());
             server.execute(INSERT);
-            for (ReleasedBuild release : List.of(ReleasedBuild.V0_2_0, ReleasedBuild.V0_3_0, ReleasedBuild.V0_4_0)) {
-                IbidProcess device = processes.addOutsider(release.name(), loggingInAt(server, "peer"));
-                device.useBuild(release.classPath(folder));
-                device.start();
-                awaitJobs(device, "a");
-                logins.set(0);
-                for (String job : List.of("b", "a")) {
-                    server.execute(assignOnly(job));
-                    awaitJobs(device, job);
-                }
-                assertThat(logins).as(release.name()).hasValue(2);
-                device.kill();
-            }
 
             IbidProcess region = processes.startOutsider("region", loggingInAt(server, "serve", "--peer=127.0.0.1:0"));
             awaitJobs(region, "a");
@@ -129,19 +113,11 @@ class MembershipProcessesTest {
             awaitJobs(region, "a", "c");
             assertThat(logins).hasValue(0);
             assertThat(export(server, firstToken)).isEqualTo("{\"_id\":\"c\",\"assignee\":\"ann\"}\n");
-
-            region.kill();
-            server.stop();
-            server.useBuild(ReleasedBuild.V0_4_0.classPath(folder));
-            server.start();
-            assertThat(export(server, firstToken)).contains("invalid API key");
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"V0_2_0", "V0_3_0", "V0_4_0", "V0_5_0"})
-    void an_older_device_keeps_its_oldest_memberships_in_one_mesh_with_a_new_device(ReleasedBuild release)
-            throws Exception {
+    @Test
+    void a_released_device_follows_its_memberships_in_one_mesh_with_a_new_device() throws Exception {
         try (LocalCluster processes = new LocalCluster(folder, "unused", Child.API_KEY, LocalCluster.SMALL_JVM)) {
             IbidProcess server =
                     processes.startOutsider("central", "serve", "--peer=127.0.0.1:0", "--auth-timeout=25", provider());
@@ -150,7 +126,7 @@ class MembershipProcessesTest {
                     "127.0.0.1:" + processes.addOutsider("reserved", "peer").port();
             IbidProcess recent = processes.startOutsider("recent", loggingInAt(server, "peer", "--listen=" + address));
             IbidProcess old = processes.addOutsider("old", loggingInAt(server, "peer", "--connect=" + address));
-            old.useBuild(release.classPath(folder));
+            old.useBuild(ReleasedBuild.V0_6_0.classPath(folder));
             old.start();
             awaitJobs(old, "a");
             server.execute(assignOnly("b"));
@@ -163,9 +139,7 @@ class MembershipProcessesTest {
             awaitRow(recent, "SELECT COUNT(*) AS n FROM jobs", "501");
             awaitRow(recent, "SELECT cause FROM system:sync_diagnosis", "set_exceeds_credential");
             assertThat(export(server, tokenOf(recent))).hasLineCount(501);
-            awaitRow(old, "SELECT _id FROM jobs", "00000");
-            awaitRow(server, "SELECT message FROM system:sync_diagnosis WHERE cause = 'set_truncated'", "before 0.6.0");
-            assertThat(Files.readString(server.log())).containsOnlyOnce("devices before 0.6.0 lack");
+            awaitRow(old, "SELECT COUNT(*) AS n FROM jobs", "501");
 
             server.stop();
             old.execute("UPDATE jobs SET question = 'asked' WHERE _id = 'b'");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades a cluster of release 0.2.0 under all {@link Workloads}, one server after the other. */
+/** Upgrades a cluster of release 0.6.0 under all {@link Workloads}, one server after the other. */
 @Tag("long")
 class RollingUpgradeTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -27,7 +27,7 @@ class RollingUpgradeTest {
 
     @Test
     void a_rolling_upgrade_loses_nothing_and_both_releases_follow_each_other() throws Exception {
-        String released = ReleasedBuild.V0_2_0.classPath(folder);
+        String released = ReleasedBuild.V0_6_0.classPath(folder);
         System.out.println("logging to " + folder);
         LocalKafka kafka = LocalKafka.start(folder.resolve("kafka"), 1);
         try (LocalCluster cluster =
@@ -58,92 +58,6 @@ class RollingUpgradeTest {
             kafka.kill();
             kafka.close();
         }
-    }
-
-    @Test
-    void a_full_text_index_is_created_only_without_older_servers_which_still_follow_it() throws Exception {
-        String create = "CREATE FULLTEXT INDEX by_words ON products (name)";
-        String released = ReleasedBuild.V0_3_0.classPath(folder);
-        LocalKafka kafka = LocalKafka.start(folder.resolve("kafka"), 1);
-        try (LocalCluster cluster =
-                new LocalCluster(folder, kafka.bootstrap(), Child.API_KEY, LocalCluster.SMALL_JVM)) {
-            IbidProcess current = cluster.startServers(1).getFirst();
-            cluster.retry(server -> server.execute("INSERT INTO products DOCUMENTS ({'name': 'green tea'})"));
-            IbidProcess older = cluster.addServer();
-            older.useBuild(released);
-            older.start();
-            cluster.awaitHealthy();
-            assertThat(current.execute(create).toString()).contains("upgrade every server first");
-
-            older.stop();
-            cluster.await("the index", () -> current.execute(create).status(), status -> status == 200);
-            older.start();
-            cluster.awaitEqualHashes();
-
-            cluster.retry(server -> server.execute("DROP INDEX IF EXISTS by_words ON products"));
-            cluster.awaitEqualHashes();
-            current.stop();
-            assertThat(cluster.retry(server -> server.execute("SELECT name FROM products"))
-                            .toString())
-                    .contains("green tea");
-        } finally {
-            kafka.kill();
-            kafka.close();
-        }
-    }
-
-    @Test
-    void a_full_text_index_is_rebuilt_once_no_server_of_0_4_0_may_lead() throws Exception {
-        String released = ReleasedBuild.V0_4_0.classPath(folder);
-        String search = "SELECT name FROM products WHERE MATCH(name, 'tshirt OR tea')";
-        LocalKafka kafka = LocalKafka.start(folder.resolve("kafka"), 1);
-        try (LocalCluster cluster =
-                new LocalCluster(folder, kafka.bootstrap(), Child.API_KEY, LocalCluster.SMALL_JVM)) {
-            IbidProcess older = cluster.addServer();
-            older.useBuild(released);
-            older.start();
-            execute(cluster, "INSERT INTO products DOCUMENTS ({'name': 'T-Shirt'})");
-            execute(cluster, "CREATE FULLTEXT INDEX IF NOT EXISTS by_words ON products (name)");
-            IbidProcess current = cluster.addServer();
-            current.start();
-            cluster.awaitHealthy();
-            IbidProcess last = cluster.addServer();
-            last.useBuild(released);
-            last.start();
-            cluster.awaitHealthy();
-
-            // Only the current release finds the shirt, which shows who leads.
-            for (int turn = 0; !execute(cluster, search).contains("T-Shirt"); turn++) {
-                assertThat(turn).as("restarts until the current release leads").isLessThan(6);
-                IbidProcess restarted = turn % 2 == 0 ? older : last;
-                restarted.stop();
-                restarted.start();
-                cluster.awaitHealthy();
-            }
-            execute(cluster, "INSERT INTO products DOCUMENTS ({'name': 'green tea'})");
-            assertThat(execute(cluster, "SELECT state FROM system:indexes")).contains("building");
-
-            current.stop();
-            awaitIndex(cluster, search);
-            assertThat(execute(cluster, search)).contains("green tea").doesNotContain("T-Shirt");
-
-            current.start();
-            older.stop();
-            last.stop();
-            awaitIndex(cluster, search);
-            assertThat(execute(cluster, search)).contains("green tea", "T-Shirt");
-        } finally {
-            kafka.kill();
-            kafka.close();
-        }
-    }
-
-    private static String execute(LocalCluster cluster, String statement) {
-        return cluster.retry(server -> server.execute(statement)).toString();
-    }
-
-    private static void awaitIndex(LocalCluster cluster, String search) {
-        cluster.await("the index", () -> execute(cluster, "EXPLAIN " + search), plan -> plan.contains("searchScan"));
     }
 
     private static void upgrade(IbidProcess server) {

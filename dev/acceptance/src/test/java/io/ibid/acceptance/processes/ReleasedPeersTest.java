@@ -1,7 +1,5 @@
 package io.ibid.acceptance.processes;
 
-import static io.ibid.acceptance.releases.ReleasedBuild.V0_1_0;
-import static io.ibid.acceptance.releases.ReleasedBuild.V0_3_0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Launched;
@@ -24,12 +22,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Processes of the releases find and sync with those of this build. Before 0.3.0 they know neither the challenge nor
- * the secret of a login. In a chain, a released peer dials one peer of this build and is dialled by another, so
+ * Processes of release 0.6.0 find and sync with those of this build. In a chain, a released peer dials one peer of this build and is dialled by another, so
  * documents arrive only if both directions work.
  */
 @Tag("long")
@@ -82,6 +79,10 @@ final class ReleasedPeersTest {
         }
     }
 
+    private static String released() throws Exception {
+        return ReleasedBuild.V0_6_0.classPath(builds);
+    }
+
     /** The IP address of the node that starts next. */
     private String nextIp() {
         return onlyHost == null ? "10.9.0." + (nodes.size() + 1) : "127.0.0.1";
@@ -116,10 +117,10 @@ final class ReleasedPeersTest {
     }
 
     /** Three peers, of which each dials the one before it. The second is of the release. */
-    private Node[] chain(ReleasedBuild release, Link link, List<String> credential) throws Exception {
+    private Node[] chain(Link link, List<String> credential) throws Exception {
         List<Node> chain = new ArrayList<>();
         List<String> dial = List.of();
-        for (String build : List.of(CURRENT, release.classPath(builds), CURRENT)) {
+        for (String build : List.of(CURRENT, released(), CURRENT)) {
             String address = nextIp() + ":" + (4040 + nodes.size());
             List<String> command = peerCommand(credential);
             command.addAll(link.listen(address));
@@ -162,8 +163,8 @@ final class ReleasedPeersTest {
     }
 
     @Test
-    void concurrent_edits_of_a_list_merge_through_a_relay_of_the_first_release() throws Exception {
-        Node[] chain = chain(ReleasedBuild.V0_1_0, Link.TCP, sharedKey());
+    void concurrent_edits_of_a_list_merge_through_a_released_relay() throws Exception {
+        Node[] chain = chain(Link.TCP, sharedKey());
         String declared = "COLLECTION orders (items LIST)";
         chain[0].execute("INSERT INTO " + declared
                 + " DOCUMENTS ({'items': ARRAY {'_id': id} FOR id IN ['a', 'b', 'c', 'd'] END})");
@@ -195,78 +196,47 @@ final class ReleasedPeersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"V0_1_0, TCP", "V0_2_0, TCP", "V0_2_0, WEBSOCKET"})
-    void with_a_shared_key_either_release_dials_the_other_unless_privacy_is_strict(ReleasedBuild release, Link link)
-            throws Exception {
-        Node[] chain = chain(release, link, sharedKey());
+    @EnumSource
+    void with_a_shared_key_either_release_dials_the_other(Link link) throws Exception {
+        Node[] chain = chain(link, sharedKey());
         Node listener = chain[0];
-        Node old = chain[1];
-        Node dialler = chain[2];
+
         assertSync(chain);
         assertThat(listener.process().log()).doesNotContain("rejected");
 
         listener.process().kill();
         listener.restart();
         assertSync(chain);
-
-        for (Node node : List.of(listener, dialler)) {
-            node.execute("ALTER SYSTEM SET transports_strict_privacy = true");
-        }
-        stop(old);
-        old.restart();
-        listener.process().awaitLog("turn transports_strict_privacy off");
-        assertSync(old, dialler);
     }
 
     @ParameterizedTest
     @EnumSource
-    void a_release_with_the_challenge_dials_and_is_dialled_under_strict_privacy(Link link) throws Exception {
-        List<String> options = new ArrayList<>(sharedKey());
-        options.add("--parameter=transports_strict_privacy=true");
-
-        assertSync(chain(V0_3_0, link, options));
-    }
-
-    /** Release 0.1.0 has no certificates of logins. */
-    @ParameterizedTest
-    @CsvSource({"V0_2_0, TCP", "V0_2_0, WEBSOCKET", "V0_3_0, TCP", "V0_3_0, WEBSOCKET", "V0_4_0, TCP", "V0_5_0, TCP"})
-    void with_a_login_either_release_dials_the_other_without_their_server(ReleasedBuild release, Link link)
-            throws Exception {
+    void with_a_login_either_release_dials_the_other_without_their_server(Link link) throws Exception {
         Node server = server(CURRENT);
-        Node[] chain = chain(release, link, loginAt(server));
+        Node[] chain = chain(link, loginAt(server));
         assertSync(nodes.toArray(Node[]::new));
         stop(server);
 
         assertSync(chain);
     }
 
-    /** That release has no TLS inside a WebSocket, so the peers use a development login. */
     @Test
-    void a_websocket_of_the_first_release_links_on_loopback() throws Exception {
+    void the_release_logs_in_and_grants_logins() throws Exception {
         onlyHost = network.host();
-
-        assertSync(chain(V0_1_0, Link.WEBSOCKET, List.of(sharedKey().getFirst(), "--dev-token=token")));
-    }
-
-    @Test
-    void the_first_release_logs_in_and_grants_logins() throws Exception {
-        onlyHost = network.host();
-        Node server = server(V0_1_0.classPath(builds));
+        Node server = server(released());
         Node recent = peer(CURRENT, loginAt(server));
         assertSync(server, recent);
         stop(server);
 
         server.upgrade();
-        assertSync(server, recent, peer(V0_1_0.classPath(builds), loginAt(server)));
+        assertSync(server, recent, peer(released(), loginAt(server)));
     }
 
-    /** Release 0.1.0 has no discovery. */
-    @ParameterizedTest
-    @EnumSource(names = {"V0_2_0", "V0_3_0"})
-    void peers_with_a_shared_key_find_each_other_on_loopback(ReleasedBuild release) throws Exception {
+    @Test
+    void peers_with_a_shared_key_find_each_other_on_loopback() throws Exception {
         onlyHost = network.host();
         List<String> key = sharedKey();
-        Node old = peer(release.classPath(builds), key, "--lan");
+        Node old = peer(released(), key, "--lan");
         Node recent = peer(CURRENT, key, "--lan");
 
         assertSync(old, recent);
@@ -274,11 +244,11 @@ final class ReleasedPeersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"V0_2_0, false", "V0_2_0, true", "V0_3_0, false"})
-    void logins_that_either_release_has_issued_or_stored_meet_without_their_server(
-            ReleasedBuild release, boolean isOnLoopback) throws Exception {
+    @ValueSource(booleans = {false, true})
+    void logins_that_either_release_has_issued_or_stored_meet_without_their_server(boolean isOnLoopback)
+            throws Exception {
         onlyHost = isOnLoopback ? network.host() : null;
-        String released = release.classPath(builds);
+        String released = released();
         Node server = server(released);
         List<String> login = loginAt(server);
         Node ofOldServer = peer(CURRENT, login, "--lan");

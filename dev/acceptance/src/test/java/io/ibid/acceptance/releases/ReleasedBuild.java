@@ -10,11 +10,9 @@ import java.util.stream.Stream;
 
 /** The command line of a release. */
 public enum ReleasedBuild {
-    V0_1_0("0.1.0", "addb5be1"),
-    V0_2_0("0.2.0", "8ffc6b6b"),
-    V0_3_0("0.3.0", "700fd64e"),
+    /** Only writes the state of a connector, which has no fixture of this release. */
     V0_4_0("0.4.0", "1969dfc2a"),
-    V0_5_0("0.5.0", "378dd47cf"),
+
     V0_6_0("0.6.0", "1c14604e6");
 
     private final String version;

@@ -34,6 +34,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
@@ -45,7 +46,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Tag("slow")
 class ReleasedDataTest {
     /** 0.1.0 has no backups, exports or clusters. Only {@code --long} tries more than the newest release. */
-    static final List<String> RELEASES = Boolean.getBoolean("ibid.long") ? List.of("0.2.0", "0.3.0") : List.of("0.3.0");
+    static final List<String> RELEASES =
+            Boolean.getBoolean("ibid.long") ? List.of("0.2.0", "0.3.0", "0.6.0") : List.of("0.6.0");
 
     /** The stored feed posts to this port. */
     private static final int SINK_PORT = 14038;
@@ -116,6 +118,27 @@ class ReleasedDataTest {
         }
         assertThat(fixture.resolve("restored/demo/ditto_auth/certificate_authority.pem"))
                 .hasSameBinaryContentAs(fixture.resolve("data/demo/ditto_auth/certificate_authority.pem"));
+    }
+
+    @Test
+    void a_continuous_archive_is_restored_whole_and_continued() throws Exception {
+        unpack("0.6.0", "single");
+        Path archive = fixture.resolve("archive");
+        ibid("restore", "--archive", archive, "--data", fixture.resolve("restored"));
+
+        try (Child server = serve("restored", "--archive", archive, "--archive-sync")) {
+            release(server);
+            assertWhole(server);
+            items(server, "/api/v5/store/execute", "INSERT INTO notes DOCUMENTS ({'_id': 'later'})");
+        }
+
+        ibid("restore", "--archive", archive, "--data", fixture.resolve("again"));
+        try (Child server = serve("again")) {
+            release(server);
+            assertWhole(server);
+            assertThat(Json.write(items(server, "/api/v5/store/execute", "SELECT * FROM notes")))
+                    .contains("later");
+        }
     }
 
     @ParameterizedTest

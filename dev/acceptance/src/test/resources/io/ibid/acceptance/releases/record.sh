@@ -4,6 +4,7 @@
 #
 # | In VERSION.zip                       | Content                                                                          |
 # | single/data, all.backup, demo.ibid   | a server's folder, a backup of its two databases, and an export of the main one  |
+# | single/archive                       | that server's continuous archive, since 0.6.0                                    |
 # | cluster/topics, objects, cluster.key | trimmed logs, checkpoints and attachments; the logs go on after the checkpoints  |
 # | cluster/data                         | a replica's folder that is behind the log                                        |
 # | */answers.tsv                        | path, statement or "-" for a GET, and the release's answer                       |
@@ -11,7 +12,7 @@
 set -euo pipefail
 
 ibid=$1 zip=$(cd "$(dirname "$0")" && pwd)/$2.zip
-topic_files=$PWD/acceptance/src/test/java/io/ibid/acceptance/releases/TopicFiles.java
+topic_files=$PWD/dev/acceptance/src/test/java/io/ibid/acceptance/releases/TopicFiles.java
 # The feed posts to the server itself, which refuses, so its events stay pending. The test then receives them on this port.
 url=http://127.0.0.1:14038
 work=$(mktemp -d)
@@ -27,7 +28,8 @@ start() {
   "$ibid" serve --data data --http "${url#http://}" --peer 127.0.0.1:0 "$@" >"$work/ready" 2>"$work/log" &
   server=$!
   await grep -q ^ready "$work/ready"
-  [ -f operator.key ] || mv data/*.operator-key operator.key
+  if [ -f data/demo.operator-key ]; then mv data/demo.operator-key operator.key; fi
+  [ -f operator.key ] || sed -n 's/^The API key of this server is \([^ ]*\) .*/\1/p' "$work/log" >operator.key # 0.6.0 prints it
 }
 
 stop() { kill $server && wait $server && rm "$work/ready"; }
@@ -79,7 +81,7 @@ record_answers() {
 } >answers.tsv
 
 mkdir "$work/single" && cd "$work/single"
-start
+start --archive archive --archive-sync
 first_writes
 second_writes
 last_writes
@@ -108,4 +110,4 @@ rm -r data && mv "$work/behind" data
 java -cp "$(tr -d '\n' <"$(ls -t "$(dirname "$ibid")"/.ibid/run/*/classpath | head -1)")" "$topic_files" 127.0.0.1:14039 topics
 
 cd "$work"
-zip -qr "$zip" single cluster -x '*/LOG*'
+zip -qr "$zip" single cluster -x '*/LOG*' '*/ibid_reserve'

@@ -38,7 +38,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs statements under the default settings, on the engine that its class loader provides. It may use only what release 0.5.0 has too. */
+/** Runs statements under the default settings, on the engine that its class loader provides. It may use only what release 0.6.0 has too. */
 public final class CorePeer implements StatementPeer {
     private static final long WAIT_US_MAX = 60_000_000;
 

@@ -17,8 +17,7 @@ public enum IntentFeature {
     SERVER_WITHOUT_SCHEMA,
     /** No peer has a schema, and only one device declares types in its statements. */
     APPS_WITHOUT_SCHEMA,
-    /** Only apps that declare the counters create the order, because release 0.5.0 shows no plain number as a counter. */
-    DECLARED_CREATIONS,
+
     /** Users log out, and keep trying to work. */
     LOGOUTS,
     /** The history is played twice, and ends with {@link SaveRace}s in both orders of arrival. */

@@ -45,10 +45,9 @@ public final class IntentRun {
         network = new SimulatedNetwork(time, random.split(), 200_000, 1L << 40);
         isMesh = random.nextBoolean();
         boolean isAllReleased = features.contains(IntentFeature.RELEASE_EVERYWHERE);
-        OrderApp released = release == null ? OrderApp.IMITATED : OrderApp.RELEASED;
-        for (OrderApp app : apps(isAllReleased ? OrderApp.OLD : released)) {
+        for (OrderApp app : apps(isAllReleased ? OrderApp.OLD : OrderApp.RESTARTING)) {
             int number = users.size();
-            StatementPeer peer = app == OrderApp.RELEASED || isAllReleased
+            StatementPeer peer = isAllReleased
                     ? Objects.requireNonNull(release).peer(time, network, random.split(), number)
                     : new CorePeer(time, network, random.split(), number);
             users.add(new OrderUser(number == 0 ? "server" : "device " + number, peer, app, features));
@@ -72,7 +71,7 @@ public final class IntentRun {
     /**
      * Plays a seed, and returns its first violation.
      *
-     * @param release the code of 0.5.0 for one device, or of any release for all peers; null to imitate 0.5.0
+     * @param release the code for {@link IntentFeature#RELEASE_EVERYWHERE}
      */
     public static Optional<Violation> play(long seed, Set<IntentFeature> features, @Nullable ReleaseLoader release) {
         return play(seed, features, release, allSteps()).map(FailedPlay::violation);

@@ -14,16 +14,16 @@ enum OrderApp {
             lines LIST (dish STRING, served BOOLEAN, qty COUNTER, cook STRING), \
             rows ARRAY (_id STRING, sku STRING, shelf INTEGER, weight NUMBER, unit STRING REQUIRED)"""),
 
-    /** The app on release 0.5.0. It hides nothing, since that release drops hidden values. The oracle reads through it. */
-    RELEASED("""
+    /** Hides nothing. The oracle reads through it. */
+    WHOLE("""
             note STRING, guests COUNTER, tips COUNTER, seats MAP OF STRING, position REGISTER OF INTEGER, \
             lines LIST (dish STRING, served BOOLEAN, qty COUNTER, cook STRING), rows ARRAY"""),
 
-    /** Imitates {@link #RELEASED} on this build: its INSERT restarts the counters that it declares. */
-    IMITATED(RELEASED.definitions),
+    /** An app whose INSERT restarts the counters that it declares. */
+    RESTARTING(WHOLE.definitions),
 
     /** An app without a schema, whose statements declare the types. */
-    INLINE(RELEASED.definitions),
+    INLINE(WHOLE.definitions),
 
     /** An app or a backend that declares nothing. */
     UNDECLARED("");
@@ -35,25 +35,25 @@ enum OrderApp {
     }
 
     String schema() {
-        return this == IMITATED || this == INLINE || this == UNDECLARED ? "" : declaration();
+        return this == RESTARTING || this == INLINE || this == UNDECLARED ? "" : declaration();
     }
 
     /** Returns the collection as the app's statements name it. */
     String collection() {
-        return this == IMITATED || this == INLINE ? declaration() : "orders";
+        return this == RESTARTING || this == INLINE ? declaration() : "orders";
     }
 
     String insertDirective() {
-        return this == IMITATED ? "/*+ {\"#restart_counters\": true} */ " : "";
+        return this == RESTARTING ? "/*+ {\"#restart_counters\": true} */ " : "";
     }
 
     private String declaration() {
         return "COLLECTION orders (" + definitions + ")";
     }
 
-    /** Whether the app writes as on 0.5.0, where an INSERT sets its counters, and no statement saves a form. */
-    boolean isReleased() {
-        return this == RELEASED || this == IMITATED;
+    /** Whether an INSERT sets the counters. Such an app saves no forms. */
+    boolean restartsCounters() {
+        return this == RESTARTING;
     }
 
     /** Returns what the app should show of a stored row, which is empty if it hides the row. */

@@ -208,7 +208,7 @@ final class OrderDraft {
     }
 
     private void startCounter(String path, long value) {
-        (app.isReleased() ? intent.set : intent.started).put(path, value);
+        (app.restartsCounters() ? intent.set : intent.started).put(path, value);
     }
 
     private void setLines(List<Value.Struct> lines) {

@@ -45,7 +45,7 @@ final class OrderScreen {
         this.history = history;
         this.transaction = transaction;
         received = history.receivedBy(transaction);
-        stored = row(select(OrderApp.RELEASED));
+        stored = row(select(OrderApp.WHOLE));
         undeclared = row(select(OrderApp.UNDECLARED));
         husk = stored.isEmpty() ? readHusk() : Value.Struct.EMPTY;
         check(received, stored, /* isFinal= */ false);
@@ -53,7 +53,7 @@ final class OrderScreen {
 
     /** Checks an order. A deleted one must be gone, and its husk must hold the edits that the deletion has not seen. */
     void check(List<Intent> intents, Value.Struct order, boolean isFinal) {
-        if (app == OrderApp.RELEASED || IntentOracle.exists(intents)) {
+        if (IntentOracle.exists(intents)) {
             IntentOracle.check(intents, order, isFinal);
             Value notes = row(succeed(OrderApp.UNDECLARED, "SELECT siblings(note) AS notes FROM orders" + where()))
                     .get("notes");
@@ -66,10 +66,10 @@ final class OrderScreen {
     }
 
     private Value.Struct readHusk() {
-        return row(succeed(OrderApp.RELEASED, "/*+ {\"#husks\": true} */ SELECT * FROM orders" + where()));
+        return row(succeed(OrderApp.WHOLE, "/*+ {\"#husks\": true} */ SELECT * FROM orders" + where()));
     }
 
-    /** Returns the order or its husk, on which all peers must agree. Release 0.5.0 shows a husk as an order. */
+    /** Returns the order or its husk, on which all peers must agree.  */
     Value.Struct orderOrHusk() {
         return stored.isEmpty() ? husk : stored;
     }
@@ -80,7 +80,7 @@ final class OrderScreen {
         OrderValues.byPath(stored).forEach((path, value) -> all.put(path, print(value)));
         String query = "SELECT conflicts(o) AS conflicts FROM orders o" + where();
         for (Value.Struct conflict :
-                OrderValues.elements(row(succeed(OrderApp.RELEASED, query)).get("conflicts"))) {
+                OrderValues.elements(row(succeed(OrderApp.WHOLE, query)).get("conflicts"))) {
             all.put(
                     "siblings of " + print(conflict.get("path")),
                     OrderValues.siblingValues(conflict.get("values")).toString());
@@ -167,9 +167,9 @@ final class OrderScreen {
         if (error == null && receipt != null) {
             meant.forEach(part -> history.add(part, receipt));
         }
-        Value.Struct after = row(select(OrderApp.RELEASED));
+        Value.Struct after = row(select(OrderApp.WHOLE));
         check(effective, after, /* isFinal= */ false);
-        if (error == null && !after.isEmpty() && !app.isReleased()) {
+        if (error == null && !after.isEmpty() && !app.restartsCounters()) {
             checkSplitWarnings(reply, after);
         }
         return reply;

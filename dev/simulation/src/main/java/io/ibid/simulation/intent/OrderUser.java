@@ -86,12 +86,12 @@ final class OrderUser {
     }
 
     boolean hasForms() {
-        return !app.isReleased();
+        return !app.restartsCounters();
     }
 
     void logOut(OrderHistory order) {
-        // Release 0.5.0 lets a user write after a logout.
-        if (!isLoggedOut && app != OrderApp.RELEASED) {
+
+        if (!isLoggedOut) {
             order.transcript.add("- " + name + " logs out");
             isLoggedOut = true;
             peer.logOut();
@@ -161,9 +161,7 @@ final class OrderUser {
         }
 
         void create() {
-            if (app == OrderApp.UNDECLARED && features.contains(IntentFeature.DECLARED_CREATIONS)) {
-                return;
-            }
+
             OrderDraft draft = draft(Value.Struct.EMPTY.with("_id", Value.of(OrderHistory.ID)));
             draft.create();
             boolean isNew = screen.stored.isEmpty();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks what a change of rights must leave alone on one device: its rightful edits (M3), its session with the server
- * (M6), its other documents (M7), and the older memberships in its credential (M8). Only M8 holds before 0.6.0. One thread.
+ * (M6), its other documents (M7), and the older memberships in its credential (M8). Only M8 holds without sets. One thread.
  */
 final class ContinuityOracle {
     private static final long NEVER = -1;

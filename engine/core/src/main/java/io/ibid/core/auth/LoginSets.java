@@ -37,7 +37,7 @@ public record LoginSets(
     public List<String> at(SetLimit limit) {
         return switch (limit) {
             case CREDENTIAL -> truncated;
-            case OLDER_DEVICE -> List.of();
+            case ONLY_CREDENTIAL -> List.of();
             case SERVER -> limited;
             case SKIPPED -> skipping;
         };

@@ -195,11 +195,6 @@ public final class Revocation {
         return isWrapped && (filter + Json.write(args)).contains(device.toString());
     }
 
-    /** Returns whether peers of release 0.2 pass this revocation on without obeying it. */
-    public boolean isWrapped() {
-        return isWrapped;
-    }
-
     /** Returns a hash of the signed bytes, in hex. */
     public String id() {
         return id;

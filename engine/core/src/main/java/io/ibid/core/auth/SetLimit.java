@@ -8,9 +8,9 @@ public enum SetLimit {
     CREDENTIAL(
             "exceeds the limit of the credential for neighbours, so the documents of its further values sync only through the server.",
             "If those must sync between devices too, put them first with the set's ORDER BY, or let finished work leave the set."),
-    OLDER_DEVICE(
-            "exceeds the limit of a credential, so the user's devices before 0.6.0 lack the documents of its further values.",
-            "Upgrade those devices and let them log in again, or remove memberships. A regional server has this limit in every release."),
+    ONLY_CREDENTIAL(
+            "exceeds the limit of a credential, so a peer that has only the user's credential lacks the documents of its further values.",
+            "Remove memberships, or share folders instead of single documents. Such a peer is a regional server, or a device at a further server."),
     SERVER(
             "exceeds the server's limit, so its last values give no access.",
             "Remove memberships, or share folders instead of single documents."),

@@ -16,7 +16,6 @@ import io.ibid.core.store.image.IndexStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,10 +28,10 @@ import org.slf4j.Logger;
 public final class Indexing {
     private static final Logger LOG = Logs.of(Indexing.class);
 
-    /** How often a deferred rebuild checks whether it may begin. */
-    private static final long RECHECK_MS = 2_000;
+    /** The first pause before a step is repeated that the storage has failed. */
+    private static final long RETRY_MS_MIN = 2_000;
 
-    /** The longest pause before a step is repeated that the storage has failed. */
+    /** The longest such pause. */
     private static final long RETRY_MS_MAX = 600_000;
 
     /** IDLE and WORKING alternate until the database closes. In WORKING exactly one step is in flight. */
@@ -44,13 +43,11 @@ public final class Indexing {
 
     private final Writer writer;
     private final Timers timers;
-    private final Backoff retries = new Backoff(RECHECK_MS, RETRY_MS_MAX);
+    private final Backoff retries = new Backoff(RETRY_MS_MIN, RETRY_MS_MAX);
     /** The callbacks that wait for a build, by index number. */
     private final TreeMap<Integer, List<Consumer<@Nullable Throwable>>> waiting = new TreeMap<>();
 
-    private volatile BooleanSupplier hasOlderReplica = () -> false;
-    private volatile BooleanSupplier defersRebuild = () -> false;
-    private Timers.@Nullable Timer recheck;
+    private Timers.@Nullable Timer retry;
     private int stepMax = Integer.MAX_VALUE;
     private Phase phase = Phase.IDLE;
 
@@ -64,8 +61,7 @@ public final class Indexing {
      *
      * @param ifNotExists whether to accept an existing index of that name, and to wait for its build if that is in
      *     flight
-     * @param done called with null when the index is built and statements use it, or with the failure. It does not wait
-     *     for a {@linkplain #deferRebuildWhile deferred} build
+     * @param done called with null when the index is built and statements use it, or with the failure.
      */
     public void create(IndexShape shape, boolean ifNotExists, Consumer<@Nullable Throwable> done) {
         int[] number = new int[1];
@@ -75,18 +71,11 @@ public final class Indexing {
                 head -> {
                     Change change = IndexWork.create(head, shape, ifNotExists);
                     Index known = head.indexes().find(shape.collection(), shape.name());
-                    if (known == null && shape.isInverted() && hasOlderReplica.getAsBoolean()) {
-                        throw new IbidException(
-                                ErrorCode.QUERY_UNSUPPORTED,
-                                "a server of the cluster runs a release before 0.4.0, and could not lead a database with"
-                                        + " a full-text or array index; upgrade every server first");
-                    }
+
                     number[0] = known == null ? head.indexes().lastNumber() + 1 : known.number();
-                    boolean isDeferred =
-                            known == null && shape.kind() == IndexShape.Kind.FULLTEXT && defersRebuild.getAsBoolean();
-                    isOutdated[0] = isDeferred || (known != null && known.isOutdated());
+                    isOutdated[0] = known != null && known.isOutdated();
                     isReady[0] = known != null && known.isReady();
-                    return isDeferred ? IndexWork.createOutdated(head, shape) : change;
+                    return change;
                 },
                 failure -> {
                     if (failure != null || isReady[0]) {
@@ -142,19 +131,6 @@ public final class Indexing {
         writer.submit(decision, decided -> done.accept(decided.failure()));
     }
 
-    /** Rejects new full-text and array indexes while the condition holds. Any thread. */
-    public void setHasOlderReplica(BooleanSupplier condition) {
-        hasOlderReplica = condition;
-    }
-
-    /**
-     * Builds no full-text index while the condition holds, so that a server of release 0.4.0 can still lead the database.
-     * Any thread.
-     */
-    public void deferRebuildWhile(BooleanSupplier condition) {
-        defersRebuild = condition;
-    }
-
     /** Limits the size of a step, so that a test needs few documents for many steps. */
     public void setStepMax(int documents) {
         stepMax = documents;
@@ -170,12 +146,11 @@ public final class Indexing {
 
     private void step() {
         Change[] change = new Change[1];
-        boolean[] hasOutdated = new boolean[1];
+
         Decision next = head -> {
-            hasOutdated[0] = !head.indexes().outdated().isEmpty();
-            change[0] = hasOutdated[0] && !defersRebuild.getAsBoolean()
-                    ? IndexWork.replaceOutdated(head)
-                    : IndexWork.next(head, stepMax);
+            change[0] = head.indexes().outdated().isEmpty()
+                    ? IndexWork.next(head, stepMax)
+                    : IndexWork.replaceOutdated(head);
             return change[0];
         };
         submit(next, failure -> {
@@ -190,9 +165,6 @@ public final class Indexing {
                 step();
             } else {
                 pause();
-                if (hasOutdated[0]) {
-                    resumeAfter(RECHECK_MS);
-                }
             }
         });
     }
@@ -212,9 +184,9 @@ public final class Indexing {
     }
 
     private void resumeAfter(long delayMs) {
-        if (recheck == null && phase != Phase.STOPPED) {
-            recheck = timers.after(delayMs, () -> {
-                recheck = null;
+        if (retry == null && phase != Phase.STOPPED) {
+            retry = timers.after(delayMs, () -> {
+                retry = null;
                 resume();
             });
         }
@@ -254,8 +226,8 @@ public final class Indexing {
     /** Starts no more steps. Unfinished work resumes when the database is opened again. */
     public void stop() {
         phase = Phase.STOPPED;
-        if (recheck != null) {
-            recheck.cancel();
+        if (retry != null) {
+            retry.cancel();
         }
         endAll(closed());
     }

@@ -69,11 +69,8 @@ public final class Index {
     /**
      * A full-text index that is defined with the words of release 0.4.0. It is neither used nor maintained, and waits to
      * be replaced.
-     *
-     * @param started whether that release has begun the build, and would therefore trust the entries. This state is
-     *     always encoded as a build that has not begun
      */
-    public record Outdated(boolean started) implements State {}
+    public record Outdated() implements State {}
 
     Index with(State next) {
         return new Index(number, shape, next, format);
@@ -186,7 +183,7 @@ public final class Index {
             kind = IndexShape.Kind.values()[in.varint(IndexShape.Kind.ARRAY.ordinal())];
             long version = in.varint();
             if (kind == IndexShape.Kind.FULLTEXT && version == FIRST_WORDS_VERSION) {
-                state = new Outdated(!(state instanceof Building building && building.behind().length == 0));
+                state = new Outdated();
             } else if (version != version(kind)) {
                 throw new MalformedException("The index " + name + " has the unknown version " + version);
             }

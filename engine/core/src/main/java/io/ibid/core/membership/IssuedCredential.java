@@ -4,7 +4,7 @@ import io.ibid.core.auth.Permissions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest token of a login, until a session has synced under it. Only devices before 0.6.0 need it: each change of
+ * The newest token of a login, until a session has synced under it. Only peers that do not follow their sets need it: each change of
  * their credential ends their session, so constant changes would starve them. Thread-safe; a race can only cost an exchange.
  */
 final class IssuedCredential {

@@ -204,7 +204,7 @@ public final class Membership {
         }
     }
 
-    // ---- devices before 0.6.0
+    // ---- peers that have only their credential
 
     /** Records the sets of a new token. It may then sync once although they change, so that changes cannot starve a device. */
     public void onIssued(FilledSets sets) {

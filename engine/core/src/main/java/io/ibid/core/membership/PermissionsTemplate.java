@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PermissionsTemplate {
     private static final String SETS = "sets";
-    private static final int SETS_BEFORE_060 = 8;
 
     private final Value.Struct source;
     private final List<SetDefinition> sets;
@@ -122,14 +121,6 @@ public final class PermissionsTemplate {
     /** Returns the names of the claims that the sets and rules use. */
     public List<String> claimNames() {
         return List.copyOf(check.claims());
-    }
-
-    /** Returns whether a server before 0.6.0 rejects the template. */
-    public boolean needs060() {
-        return sets.size() > SETS_BEFORE_060
-                || check.readsClock()
-                || GivenValue.partsOf(source.get(SETS)).stream()
-                        .anyMatch(set -> ((Value.Struct) set).indexOf("flatten") >= 0);
     }
 
     /** Returns the collections that the sets read. */

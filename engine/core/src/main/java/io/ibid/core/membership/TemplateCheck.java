@@ -36,8 +36,6 @@ final class TemplateCheck {
     /** What the sets read of each collection. */
     private final TreeMap<String, FieldUse> reads = new TreeMap<>();
 
-    private boolean readsClock;
-
     TemplateCheck(List<SetDefinition> sets, Value.Struct rules) {
         sets.forEach(set -> uses.put(set.name(), 0));
         Value.Struct arguments = SetDefinition.arguments("", 0);
@@ -73,7 +71,7 @@ final class TemplateCheck {
         });
         ColumnQuery compiled = new ColumnQuery(text, arguments);
         reads.merge(compiled.collection(), compiled.read(), FieldUse::and);
-        readsClock |= compiled.readsClock();
+
         NegatedLists negated = NegatedLists.of(ColumnQuery.parse(text));
         for (String set : uses.keySet()) {
             if (negated.hasParameter(set)) {
@@ -141,10 +139,6 @@ final class TemplateCheck {
 
     FieldUse readOf(String collection) {
         return reads.getOrDefault(collection, FieldUse.NOTHING);
-    }
-
-    boolean readsClock() {
-        return readsClock;
     }
 
     int uses(String set) {

@@ -77,8 +77,7 @@ final class SetDefinitionTest {
 
     @Test
     void a_set_may_call_the_clock_but_a_rule_may_not() {
-        assertThat(template("true", MINE).needs060()).isFalse();
-        assertThat(template("true", MINE + " AND until > clock()").needs060()).isTrue();
+        assertThat(template("true", MINE + " AND until > clock()")).isNotNull();
         assertThatThrownBy(() -> template("_id IN {{a}} AND _id < clock()", MINE))
                 .hasMessageContaining("clock()");
     }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.index.Index;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.MemoryStorage;
-import io.ibid.core.store.check.SalvageReport;
 import io.ibid.core.store.decision.IndexWork;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.Keys;
@@ -57,18 +56,5 @@ class OutdatedIndexTest {
             }
         }
         assertThat(storedStates(storage)).containsExactly(new Index.Ready());
-    }
-
-    @Test
-    void a_write_and_a_salvage_leave_no_entries_that_release_0_4_0_would_trust() {
-        MemoryStorage storage = outdated();
-        assertThat(storedStates(storage)).containsExactly(new Index.Outdated(true));
-        try (SearchedStore store = new SearchedStore(new TestStore(1, storage.fork()))) {
-            store.run("EVICT FROM c WHERE _id = 1", "");
-            assertThat(storedStates(store.store.storage))
-                    .containsExactly(Index.Dropped.START, new Index.Outdated(false));
-        }
-        TestStore.salvage(storage, true, SalvageReport.NONE);
-        assertThat(storedStates(storage)).containsExactly(new Index.Outdated(false));
     }
 }

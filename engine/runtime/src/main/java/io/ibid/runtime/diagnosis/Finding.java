@@ -43,7 +43,7 @@ public record Finding(
             SetLimit limit, String set, String userId, @Nullable String collection, @Nullable String detail) {
         Cause cause = switch (limit) {
             case CREDENTIAL -> Cause.SET_EXCEEDS_CREDENTIAL;
-            case OLDER_DEVICE, SERVER -> Cause.SET_TRUNCATED;
+            case ONLY_CREDENTIAL, SERVER -> Cause.SET_TRUNCATED;
             case SKIPPED -> Cause.SET_VALUES_SKIPPED;
         };
         return new Finding(cause, limit.describe(set, userId), null, null, collection, limit.remedy(), detail);

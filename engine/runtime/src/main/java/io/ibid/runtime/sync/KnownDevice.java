@@ -7,6 +7,5 @@ import io.ibid.core.env.PeerKey;
  * A device of the mesh, connected or not.
  *
  * @param login its last verified login or, if none is known since the start, the one that it has reported
- * @param release its version of Ibid; empty if that is unknown
  */
-public record KnownDevice(PeerKey key, Grant login, String release) {}
+public record KnownDevice(PeerKey key, Grant login) {}

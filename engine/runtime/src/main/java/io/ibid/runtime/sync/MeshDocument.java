@@ -87,8 +87,7 @@ final class MeshDocument {
         Grant login = node.login != null
                 ? node.login
                 : new Grant(text(report, "user_id"), Permissions.NONE, metadata, false, 0, Grant.NEVER);
-        return new KnownDevice(
-                PeerKey.parse(node.key), login, description(node, report).release());
+        return new KnownDevice(PeerKey.parse(node.key), login);
     }
 
     private static MeshDocument ofOthers(Database database) {

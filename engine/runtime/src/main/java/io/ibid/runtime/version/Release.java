@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Properties;
+import java.util.stream.IntStream;
 
 /** The version and the commit of this build. */
 public final class Release {
@@ -14,26 +15,9 @@ public final class Release {
 
     private Release() {}
 
-    /**
-     * Returns whether a remote peer or server reports a version before 0.3.0. Release 0.2.0 reports itself as 0.1.0.
-     */
-    public static boolean isBefore030(String reported) {
-        return reported.startsWith("0.1.") || reported.startsWith("0.2.");
-    }
-
-    /** Returns whether a remote peer or server reports a version before 0.4.0. */
-    public static boolean isBefore040(String reported) {
-        return isBefore030(reported) || reported.startsWith("0.3.");
-    }
-
-    /** Returns whether a remote peer or server reports a version before 0.5.0. */
-    public static boolean isBefore050(String reported) {
-        return isBefore040(reported) || reported.startsWith("0.4.");
-    }
-
-    /** Returns whether a remote peer or server reports a version before 0.6.0. */
-    public static boolean isBefore060(String reported) {
-        return isBefore050(reported) || reported.startsWith("0.5.");
+    /** Returns whether this build can work with a program that reports this version. */
+    public static boolean isSupported(String reported) {
+        return IntStream.rangeClosed(1, 5).noneMatch(minor -> reported.startsWith("0." + minor + "."));
     }
 
     /** Returns the commit of a release as 40 hexadecimal digits, and {@code unknown} in any other build. */

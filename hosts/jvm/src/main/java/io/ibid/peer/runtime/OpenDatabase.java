@@ -216,9 +216,8 @@ public final class OpenDatabase implements AutoCloseable {
             }
 
             database.listen(commit -> commits.published(commit.id()));
-            this.cluster = new ClusterControl(database.indexing(), settings, options.leadership());
-            cluster.deferRebuildWhile(
-                    () -> options.leadership() != null); // until the cluster has reported its releases
+            this.cluster = new ClusterControl(options.leadership());
+
             loop.execute(engine::start);
             if (options.server()) {
                 attachments.fetchAutomatically();

@@ -12,7 +12,6 @@ import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.runtime.encryption.EncryptionKey;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
-import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -71,33 +70,6 @@ class IndexStatementsTest {
                             "CREATE FULLTEXT INDEX i ON cars (a, a)", "appears twice")
                     .forEach((statement, problem) ->
                             assertThatThrownBy(() -> run(database, statement)).hasMessageContaining(problem));
-        }
-    }
-
-    @Test
-    void only_ordered_indexes_are_created_while_a_replica_runs_an_older_release() {
-        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "test"))) {
-            run(database, "CREATE FULLTEXT INDEX earlier ON cars (name)");
-            database.cluster().setHasOlderReplica(() -> true);
-            assertThatThrownBy(() -> run(database, "CREATE INDEX by_tag ON cars (DISTINCT tags)"))
-                    .hasMessageContaining("upgrade every server first");
-            run(database, "CREATE FULLTEXT INDEX IF NOT EXISTS earlier ON cars (name)");
-            run(database, "CREATE INDEX by_name ON cars (name)");
-            assertThat(run(database, "SELECT _id FROM system:indexes")).hasSize(2);
-        }
-    }
-
-    @Test
-    void a_full_text_index_is_built_once_no_replica_runs_release_0_4_0() {
-        String building = "SELECT _id FROM system:indexes WHERE state = 'building'";
-        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "test"))) {
-            database.cluster().deferRebuildWhile(() -> true);
-            run(database, "CREATE FULLTEXT INDEX words ON cars (name)");
-            run(database, "CREATE FULLTEXT INDEX IF NOT EXISTS words ON cars (name)");
-            run(database, "CREATE INDEX by_tag ON cars (DISTINCT tags)");
-            assertThat(run(database, building)).hasSize(1);
-            database.cluster().deferRebuildWhile(() -> false);
-            Wait.until(() -> run(database, building).isEmpty());
         }
     }
 

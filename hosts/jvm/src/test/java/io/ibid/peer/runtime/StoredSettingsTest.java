@@ -93,19 +93,16 @@ class StoredSettingsTest {
     }
 
     @Test
-    void a_server_keeps_the_longest_schema_and_rejects_another_beside_an_older_server() {
+    void a_server_keeps_the_longest_schema() {
         String definition = "COLLECTION c (name STRING)";
         String longest = definition + " ".repeat(SchemaParser.BYTES_MAX - definition.length());
         try (OpenDatabase database = server()) {
             run(database, "ALTER SYSTEM SET schema = '" + longest + "'");
-            database.cluster().rejectSchemaWhile(() -> true);
-            assertThatThrownBy(() -> run(database, "ALTER SYSTEM SET SCHEMA = 'COLLECTION c (a MAP)'"))
-                    .hasMessageContaining("upgrade every server");
         }
         try (OpenDatabase database = server()) {
             String misspelt = "SELECT COUNT(nmae) AS n FROM c";
             assertThatThrownBy(() -> run(database, misspelt)).hasMessageContaining("did you mean name?");
-            database.cluster().rejectSchemaWhile(() -> true);
+
             run(database, "ALTER SYSTEM RESET schema");
             assertThat(run(database, misspelt)).endsWith(":0}");
         }

@@ -28,7 +28,7 @@ import java.util.function.BooleanSupplier;
  *
  * <pre>
  * java -Dibid.store=rocksdb -cp "$(./ibid classpath)" FolderFixture.java DIR ENDING [encrypted]
- * cd DIR; zip -r RELEASE-ENDING.zip . -x '*LOG*'
+ * cd DIR; zip -r RELEASE-ENDING.zip . -x '*LOG*' '*ibid_reserve'
  * </pre>
  *
  * <p>With {@code sorted-files}, or if they are encrypted, the folders have sorted files. Their memtables have 8

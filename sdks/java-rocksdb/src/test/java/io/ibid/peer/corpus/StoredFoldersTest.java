@@ -66,7 +66,8 @@ class StoredFoldersTest {
             "0.3.0-encrypted-killed",
             "0.5.0-killed",
             "0.5.0-sorted-files-killed",
-            "0.5.0-encrypted-closed");
+            "0.5.0-encrypted-closed",
+            "0.6.0-sorted-files-killed");
 
     @TempDir
     private Path folder;

@@ -115,7 +115,7 @@ final class GoPackageTest {
                         tar -xzf ibid-go-*.tar.gz
                         go mod init old && go mod edit -replace ibid=./ibid-go && go mod tidy
                         go run .
-                        go build -o dist/old . && cp ibid-go/internal/native/libibid.so dist/
+                        go build -o dist/old .  && cp ibid-go/ditto/libibid.so dist/
                         rm -r ibid-go
                         dist/old
                         """).output()).containsSubsequence("release true", "release true");

@@ -286,11 +286,6 @@ public final class ClusterNode implements Cluster, AutoCloseable {
     }
 
     @Override
-    public Collection<String> releases() {
-        return joined().membership.servers().stream().map(ServerInfo::version).toList();
-    }
-
-    @Override
     public @Nullable Value mainState(String namespace, String name) {
         Participation joined = participation;
         Create main = catalog.state().database(options.main().databaseId());
@@ -336,6 +331,7 @@ public final class ClusterNode implements Cluster, AutoCloseable {
         List<Value> warnings = Stream.of(
                         halts(databases),
                         joined.health.warnings().stream(),
+                        joined.membership.servers().stream().flatMap(server -> server.unsupportedRelease().stream()),
                         connection.objects().warnings().stream(),
                         new ArchiveReports(report.responses(), databases).warnings())
                 .flatMap(texts -> texts)
@@ -349,9 +345,7 @@ public final class ClusterNode implements Cluster, AutoCloseable {
                                 .put("brokers", Value.of(options.kafka().brokers()))
                                 .put("error", ReplicaReport.textOrNull(joined.health.kafkaError()))
                                 .build())
-                .put(
-                        "objectStore",
-                        ReplicaReport.textOrNull(connection.objects().location()))
+                .put("objectStore", Value.of(connection.objects().location()))
                 .put("warnings", new Value.Array(warnings))
                 .put("servers", report.serverRows())
                 .put("databases", report.databaseRows())

@@ -21,7 +21,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,7 +40,7 @@ final class LocalReplicas implements Membership.Replicas {
     private final ClusterObjects objects;
     private final ClusterMeters meters;
     private final Member server;
-    private final Supplier<List<String>> serverVersions;
+
     private final DataFolder data;
     private final DroppedDatabases dropped;
 
@@ -50,19 +49,14 @@ final class LocalReplicas implements Membership.Replicas {
 
     private volatile boolean leaving;
 
-    LocalReplicas(
-            NodeOptions options,
-            Connection connection,
-            ClusterMeters meters,
-            Member server,
-            Supplier<List<String>> serverVersions) {
+    LocalReplicas(NodeOptions options, Connection connection, ClusterMeters meters, Member server) {
         this.options = options;
         this.catalog = connection.catalog();
         this.connection = connection;
         this.objects = connection.objects();
         this.meters = meters;
         this.server = server;
-        this.serverVersions = serverVersions;
+
         this.data = new DataFolder(options);
         this.dropped = new DroppedDatabases(data, connection);
     }
@@ -229,7 +223,7 @@ final class LocalReplicas implements Membership.Replicas {
                     server.address(),
                     connection.openLog(options, topic),
                     shared,
-                    new ServingListener(server, options, serverVersions));
+                    new ServingListener(server, options));
         } catch (RuntimeException e) {
             shared.close();
             throw e;

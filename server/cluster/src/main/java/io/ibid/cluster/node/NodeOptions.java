@@ -24,7 +24,7 @@ public record NodeOptions(
         ClusterKey key,
         DatabaseOptions main,
         String name,
-        @Nullable ObjectStoreSettings objectStore,
+        ObjectStoreSettings objectStore,
         Upstream upstream,
         @Nullable ArchiveSettings archive,
         boolean mayFoundBesideOthers) {
@@ -34,7 +34,7 @@ public record NodeOptions(
             ClusterKey key,
             DatabaseOptions main,
             String name,
-            @Nullable ObjectStoreSettings objectStore,
+            ObjectStoreSettings objectStore,
             Upstream upstream) {
         this(kafka, key, main, name, objectStore, upstream, null, /* mayFoundBesideOthers= */ true);
     }

@@ -53,7 +53,7 @@ final class Participation implements AutoCloseable {
         this.catalog = connection.catalog();
         this.operatorKeyFile =
                 new ApiKeyFile(new DataFolder(options).main(), DatabaseDirectory.cipherOf(options.main()));
-        this.replicas = new LocalReplicas(options, connection, meters, self, this::serverVersions);
+        this.replicas = new LocalReplicas(options, connection, meters, self);
         this.status = new StatusRequests(self, replicas);
         ServerInfo info = new ServerInfo(
                 options.name(), self.address(), self.url(), options.main().databaseId(), Release.VERSION);
@@ -76,10 +76,6 @@ final class Participation implements AutoCloseable {
             addresses.run(membership.servers()).forEach(warning -> LOG.warn("{}", warning));
         });
         repeat(checker, CHECK_TOPICS_SECONDS, CHECK_TOPICS_SECONDS, health::checkTopics);
-    }
-
-    private List<String> serverVersions() {
-        return membership.servers().stream().map(ServerInfo::version).toList();
     }
 
     private static ScheduledExecutorService thread(String name) {

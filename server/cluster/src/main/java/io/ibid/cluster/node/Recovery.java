@@ -81,10 +81,7 @@ final class Recovery {
         }
         for (Response report : reports) {
             if (report.field(database, "role").equals(ReplicaReport.LEADER)) {
-                throw conflict(
-                        database,
-                        "the server " + report.server().url()
-                                + " still leads it; stop that server, or upgrade it if it runs release 0.2.0");
+                throw conflict(database, "the server " + report.server().url() + " still leads it; stop that server");
             }
         }
     }

@@ -23,13 +23,11 @@ import org.apache.kafka.clients.admin.DeleteRecordsOptions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One server's access to the cluster's object store, with the threads for its transfers. It also stands for the lack of
- * an object store. Thread-safe.
+ * One server's access to the cluster's object store, with the threads for its transfers.  Thread-safe.
  */
 public final class ClusterObjects implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterObjects.class);
@@ -56,28 +54,18 @@ public final class ClusterObjects implements AutoCloseable {
         this.checkpointSchedule = checkpointSchedule;
         this.key = key;
         this.kafka = kafka;
-        if (store.isConfigured()) {
-            var unused = probeThreads.scheduleWithFixedDelay(store::probe, 1, 1, TimeUnit.SECONDS);
-        }
+        var unused = probeThreads.scheduleWithFixedDelay(store::probe, 1, 1, TimeUnit.SECONDS);
     }
 
     /**
-     * Connects to the object store, if there is one.
+     * Connects to the object store.
      *
-     * @param settings null if this server has no object store
      * @param isRestart whether this server was in the cluster before, and therefore starts even if the store fails
      * @throws IbidException {@code store/backend} if the store is unreachable, or the cluster uses another store
      */
     public static ClusterObjects open(
-            @Nullable ObjectStoreSettings settings,
-            ClusterKey key,
-            KafkaSettings kafka,
-            Agreement agreement,
-            boolean isRestart) {
-        if (settings == null) {
-            SharedStore none = SharedStore.connect(null, key, agreement, isRestart);
-            return new ClusterObjects(none, CheckpointSchedule.STANDARD, key, kafka);
-        }
+            ObjectStoreSettings settings, ClusterKey key, KafkaSettings kafka, Agreement agreement, boolean isRestart) {
+
         SharedStore store = SharedStore.connect(settings.opener().get(), key, agreement, isRestart);
         return new ClusterObjects(store, settings.checkpointSchedule(), key, kafka);
     }
@@ -98,12 +86,12 @@ public final class ClusterObjects implements AutoCloseable {
         return new DatabaseObjects(this, database, topic);
     }
 
-    /** Returns the location of the object store, without secrets, or null if this server has none. */
-    public @Nullable String location() {
+    /** Returns the location of the object store, without secrets. */
+    public String location() {
         return store.location();
     }
 
-    /** Returns the warnings for an operator: the object store is failing, or this server has none. */
+    /** Returns the warnings for an operator: the object store  is failing. */
     public List<String> warnings() {
         String outage = store.outage();
         if (outage != null) {
@@ -117,21 +105,17 @@ public final class ClusterObjects implements AutoCloseable {
      * left undone.
      */
     public void drop(String topic) {
-        if (store.isConfigured()) {
-            deletionThreads.execute(() -> {
-                try {
-                    deleteAll(topic);
-                } catch (IbidException e) {
-                    LOG.warn("Cannot delete the objects of a dropped database: {}", e.getMessage());
-                }
-            });
-        }
+        deletionThreads.execute(() -> {
+            try {
+                deleteAll(topic);
+            } catch (IbidException e) {
+                LOG.warn("Cannot delete the objects of a dropped database: {}", e.getMessage());
+            }
+        });
     }
 
     void deleteAll(String topic) {
-        if (store.isConfigured()) {
-            store.files().deleteIf(store.prefix(topic), file -> true);
-        }
+        store.files().deleteIf(store.prefix(topic), file -> true);
     }
 
     /**

@@ -67,27 +67,26 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
                 cluster.diskThreads(),
                 "erase the attachments of the database " + databaseId + " from this server",
                 new ReplicaEraser(opened, files, folder)));
-        if (cluster.store().isConfigured()) {
-            Checkpointer checkpointer = new Checkpointer(
-                    databaseId,
-                    opened,
-                    checkpoints,
-                    cluster.checkpointSchedule(),
-                    () -> cluster.openLog(topic),
-                    offset -> cluster.trim(topic, offset),
-                    neededByArchive);
-            tasks.add(new PeriodicTask(
-                    cluster.checkpointThreads(), "complete a checkpoint of the database " + databaseId, checkpointer));
-            tasks.add(new PeriodicTask(
-                    cluster.transferThreads(),
-                    "download the attachments of the database " + databaseId,
-                    new AttachmentMirror(opened, attachments, files)));
-            tasks.add(new PeriodicTask(
-                    cluster.deletionThreads(),
-                    "erase the attachments of the database " + databaseId + " from the object store",
-                    new ObjectCollector(
-                            opened, attachments, cluster.checkpointSchedule().interval())));
-        }
+
+        Checkpointer checkpointer = new Checkpointer(
+                databaseId,
+                opened,
+                checkpoints,
+                cluster.checkpointSchedule(),
+                () -> cluster.openLog(topic),
+                offset -> cluster.trim(topic, offset),
+                neededByArchive);
+        tasks.add(new PeriodicTask(
+                cluster.checkpointThreads(), "complete a checkpoint of the database " + databaseId, checkpointer));
+        tasks.add(new PeriodicTask(
+                cluster.transferThreads(),
+                "download the attachments of the database " + databaseId,
+                new AttachmentMirror(opened, attachments, files)));
+        tasks.add(new PeriodicTask(
+                cluster.deletionThreads(),
+                "erase the attachments of the database " + databaseId + " from the object store",
+                new ObjectCollector(
+                        opened, attachments, cluster.checkpointSchedule().interval())));
     }
 
     public String databaseId() {
@@ -109,9 +108,7 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
 
     @Override
     public List<StoredCheckpoint> checkpoints() {
-        if (!cluster.store().exists()) {
-            return List.of();
-        }
+
         // The first listing has a short timeout, because a new replica may not need a checkpoint. A replica that needs
         // one asks again.
         return (hasListed.getAndSet(true) ? checkpoints : briefly)

@@ -92,12 +92,7 @@ final class JoiningFolder {
 
     private void ship(Snapshot snapshot) {
         Checkpoint contents = new Checkpoint(snapshot, snapshot);
-        if (!objects.store().isConfigured()) {
-            contents.forEachFile((attachment, length) -> {
-                throw rejection(
-                        "it has large attachments, which a cluster keeps in its object store; add --object-store");
-            });
-        }
+
         LOG.info("Copying the database {} from {} into the cluster", id(), path);
         String topic = cluster.createTopic(id());
         save(new JoinProgress.Shipping(objects.clusterId(), topic));

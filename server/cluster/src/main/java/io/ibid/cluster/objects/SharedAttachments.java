@@ -68,17 +68,10 @@ final class SharedAttachments {
      * Checks that the object store can accept a blob. Call it before receiving one, so that no client sends a blob in
      * vain.
      *
-     * @throws IbidException {@code validation/invalid} if this server has no object store, {@code cluster/unavailable}
-     *     during its outage
+     * @throws IbidException {@code cluster/unavailable} during its outage
      */
     void requireStore() {
         store.requireAvailable();
-        if (!store.isConfigured()) {
-            throw new IbidException(
-                    ErrorCode.VALIDATION,
-                    "a cluster keeps attachments of more than " + BlobTable.CONTENT_BYTES_MAX
-                            + " bytes in its object store; start the servers with --object-store");
-        }
     }
 
     /**
@@ -183,7 +176,7 @@ final class SharedAttachments {
 
     /** Records that the leader of a term has removed a blob's row. The log may still reject that write. */
     void release(String content, long term) {
-        if (store.isConfigured() && !RELEASED_ATTACHMENTS.isReachedBy(released.size())) {
+        if (!RELEASED_ATTACHMENTS.isReachedBy(released.size())) {
             released.put(new Release(content, term), uploads.get());
         }
     }

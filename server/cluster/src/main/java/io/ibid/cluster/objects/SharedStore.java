@@ -6,6 +6,7 @@ import io.ibid.cluster.objects.store.ObjectStore;
 import io.ibid.cluster.objects.store.SealedFiles;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -13,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This server's access to the cluster's object store, if it has one. Thread-safe.
+ * This server's access to the cluster's object store. Thread-safe.
  *
- * <p>The first server with a store writes an empty marker object with a random name, and the cluster agrees on that
+ * <p>The first server writes an empty marker object with a random name, and the cluster agrees on that
  * name. A store without the marker is the wrong store, such as a local folder with the same path, or a mount point with
  * nothing mounted.
  */
@@ -24,7 +25,7 @@ final class SharedStore {
 
     private static final String AGREED_NAME = "object-store";
 
-    private final @Nullable GuardedStore store;
+    private final GuardedStore store;
     private final ClusterKey key;
     private final Agreement agreement;
     private final long retryMs;
@@ -47,11 +48,7 @@ final class SharedStore {
     }
 
     private SharedStore(
-            @Nullable GuardedStore store,
-            ClusterKey key,
-            Agreement agreement,
-            long retryMs,
-            BooleanSupplier isCancelled) {
+            GuardedStore store, ClusterKey key, Agreement agreement, long retryMs, BooleanSupplier isCancelled) {
         this.store = store;
         this.key = key;
         this.agreement = agreement;
@@ -67,9 +64,8 @@ final class SharedStore {
      *     whereas a new server more likely has a wrong address or key
      * @throws IbidException {@code store/backend} if the store fails, or the cluster has another one
      */
-    static SharedStore connect(@Nullable ObjectStore store, ClusterKey key, Agreement agreement, boolean isRestart) {
-        SharedStore shared = new SharedStore(
-                store == null ? null : new GuardedStore(store), key, agreement, Long.MAX_VALUE, () -> false);
+    static SharedStore connect(ObjectStore store, ClusterKey key, Agreement agreement, boolean isRestart) {
+        SharedStore shared = new SharedStore(new GuardedStore(store), key, agreement, Long.MAX_VALUE, () -> false);
         try {
             shared.brief().verify(isRestart);
             return shared;
@@ -80,9 +76,7 @@ final class SharedStore {
     }
 
     private void verify(boolean isRestart) {
-        if (!exists()) {
-            return;
-        }
+
         if (agreement.get(AGREED_NAME) == null) {
             proposeMarker();
         }
@@ -91,7 +85,7 @@ final class SharedStore {
         try {
             hasMarker = client().get(marker.key()) != null;
         } catch (IbidException e) {
-            if (!isRestart || store == null) {
+            if (!isRestart) {
                 throw startFailure(e);
             }
             LOG.warn(
@@ -134,39 +128,24 @@ final class SharedStore {
         return new SharedStore(store, key, agreement, retryMs, condition);
     }
 
-    /** Returns whether this server was given a store. */
-    boolean isConfigured() {
-        return store != null;
-    }
-
-    @Nullable
     String location() {
-        return store == null ? null : store.location();
-    }
-
-    /** Returns whether any server of the cluster was given a store. */
-    boolean exists() {
-        return store != null || agreement.get(AGREED_NAME) != null;
+        return store.location();
     }
 
     /** See {@link GuardedStore#outage}. */
     @Nullable
     String outage() {
-        return store == null ? null : store.outage();
+        return store.outage();
     }
 
     /** See {@link GuardedStore#requireAvailable}. */
     void requireAvailable() {
-        if (store != null) {
-            store.requireAvailable();
-        }
+        store.requireAvailable();
     }
 
     /** See {@link GuardedStore#probe}. */
     void probe() {
-        if (store != null) {
-            store.probe(marker().key());
-        }
+        store.probe(marker().key());
     }
 
     /** Returns the prefix of all objects of a database. */
@@ -177,7 +156,7 @@ final class SharedStore {
     /**
      * Returns the store's files, for one task. Each call of this method checks the marker.
      *
-     * @throws IbidException {@code store/backend} if this server has no store or the wrong one,
+     * @throws IbidException {@code store/backend} if this server has the wrong store,
      *     {@code cluster/unavailable} if the store is unreachable
      */
     SealedFiles files() {
@@ -190,18 +169,11 @@ final class SharedStore {
     }
 
     private Marker marker() {
-        String agreed = agreement.get(AGREED_NAME);
-        if (agreed == null) {
-            throw failure("this cluster has no object store; start its servers with --object-store");
-        }
-        return Marker.parse(agreed);
+        return Marker.parse(Objects.requireNonNull(agreement.get(AGREED_NAME), "connect has agreed on a marker"));
     }
 
     private ObjectStore client() {
-        if (store == null) {
-            throw failure("this cluster keeps its checkpoints and attachments in " + marker().location()
-                    + "; start this server with --object-store too");
-        }
+
         return store.client(retryMs, isCancelled);
     }
 
@@ -216,8 +188,6 @@ final class SharedStore {
     }
 
     void close() {
-        if (store != null) {
-            store.close();
-        }
+        store.close();
     }
 }

@@ -99,7 +99,7 @@ public final class Membership implements AutoCloseable {
         return index == null ? null : last.servers().get(index).address();
     }
 
-    /** Returns why Kafka rejects this server's membership, or null. */
+    /** Returns why this server cannot be a member, or null. */
     public @Nullable String failure() {
         return failure;
     }
@@ -166,7 +166,16 @@ public final class Membership implements AutoCloseable {
         LOG.debug(
                 "Rebalanced: {} servers; this one leads {}", received.servers().size(), topics);
         isRebalancing = false;
-        failure = null;
+        // A server that has not joined yet stays out of a cluster with an unsupported member, and leads nothing.
+        failure = servers().isEmpty()
+                ? received.servers().stream()
+                        .flatMap(server -> server.unsupportedRelease().stream())
+                        .findFirst()
+                        .orElse(null)
+                : null;
+        if (failure != null) {
+            return;
+        }
         share = received;
         assumed.replaceAll(
                 (topic, role) -> topics.contains(topic) ? LEADING : role == LEADING ? Standing.Role.RESIGNING : role);

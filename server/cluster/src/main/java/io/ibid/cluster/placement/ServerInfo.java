@@ -1,6 +1,8 @@
 package io.ibid.cluster.placement;
 
 import io.ibid.core.value.Value;
+import io.ibid.runtime.version.Release;
+import java.util.Optional;
 
 /**
  * A running server of the cluster.
@@ -10,6 +12,14 @@ import io.ibid.core.value.Value;
  * @param database the id of the database of requests that name none
  */
 public record ServerInfo(String name, String address, String url, String database, String version) {
+    /** Returns the cause and the remedy if this build cannot share a cluster with the server. */
+    public Optional<String> unsupportedRelease() {
+        return Release.isSupported(version)
+                ? Optional.empty()
+                : Optional.of("The server " + name + " of this cluster runs a release before 0.6.0."
+                        + " Upgrade it to 0.6.0 first, or stop all servers and start them with this release");
+    }
+
     public Value.Struct toValue() {
         return Value.Struct.builder()
                 .put("name", Value.of(name))

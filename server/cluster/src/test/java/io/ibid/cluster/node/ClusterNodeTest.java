@@ -9,8 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.cluster.ClusterKey;
 import io.ibid.cluster.KafkaSettings;
 import io.ibid.cluster.TestKafka;
+import io.ibid.cluster.control.Topics;
 import io.ibid.cluster.node.TestCluster.Node;
 import io.ibid.cluster.objects.ObjectStoreSettings;
+import io.ibid.cluster.placement.Membership;
+import io.ibid.cluster.placement.ServerInfo;
+import io.ibid.cluster.placement.Standing;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
@@ -36,6 +40,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -275,7 +280,8 @@ class ClusterNodeTest {
         });
         Node a = cluster.start("a");
         Node b = cluster.start(
-                new NodeOptions(sound.kafka(), sound.key(), sound.main(), "b", null, failing), OPERATOR_KEY);
+                new NodeOptions(sound.kafka(), sound.key(), sound.main(), "b", sound.objectStore(), failing),
+                OPERATOR_KEY);
 
         a.stop();
         Wait.until(() -> b.call("GET", "/api/v5/cluster", "").body(), status -> status.contains("the disk is full"));
@@ -283,6 +289,30 @@ class ClusterNodeTest {
 
         b.put("demo", "forwarded");
         assertThat(b.ids("demo")).containsExactly("forwarded");
+    }
+
+    @Test
+    void a_server_stays_out_of_a_cluster_with_a_member_before_0_6_0() {
+        Node a = cluster.start("a");
+        ServerInfo old = new ServerInfo("old", "127.0.0.1:1", "http://127.0.0.1:1", "demo", "0.5.0");
+        String remedy = "The server old of this cluster runs a release before 0.6.0";
+        try (Topics topics = new Topics(cluster.kafka, cluster.key);
+                Membership member =
+                        new Membership(cluster.kafka, cluster.key, topics.control(), old, new NoReplicas())) {
+            Wait.until(() -> a.call("GET", "/api/v5/cluster", "").body(), status -> status.contains(remedy));
+
+            assertThatThrownBy(() -> cluster.start("b")).hasMessageContaining(remedy);
+        }
+    }
+
+    private record NoReplicas() implements Membership.Replicas {
+        @Override
+        public Map<String, Standing> standings() {
+            return Map.of();
+        }
+
+        @Override
+        public void lead(Set<String> topics) {}
     }
 
     @Test
@@ -297,11 +327,25 @@ class ClusterNodeTest {
         assertRefused(cluster.options("b", "DEMO"), "--database demo");
         DatabaseOptions empty = cluster.options("c", "demo").main();
         assertRefused(
-                new NodeOptions(cluster.kafka, ClusterKey.random(), empty, "c", null, options.upstream(), null, false),
+                new NodeOptions(
+                        cluster.kafka,
+                        ClusterKey.random(),
+                        empty,
+                        "c",
+                        options.objectStore(),
+                        options.upstream(),
+                        null,
+                        false),
                 "fits no cluster",
                 "--new-cluster");
         assertRefused(
-                new NodeOptions(cluster.kafka, ClusterKey.random(), options.main(), "a", null, options.upstream()),
+                new NodeOptions(
+                        cluster.kafka,
+                        ClusterKey.random(),
+                        options.main(),
+                        "a",
+                        options.objectStore(),
+                        options.upstream()),
                 "belongs to the cluster " + cluster.key.clusterId(),
                 "use the key file of the other servers");
 

@@ -6,6 +6,7 @@ import io.ibid.cluster.ClusterKey;
 import io.ibid.cluster.KafkaErrors;
 import io.ibid.cluster.KafkaSettings;
 import io.ibid.cluster.control.Topics;
+import io.ibid.cluster.objects.ObjectStoreSettings;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -47,7 +48,8 @@ final class TestCluster implements AutoCloseable {
 
     NodeOptions options(String name, String database) {
         DatabaseOptions main = DatabaseOptions.server(root.resolve(name).resolve(database), database);
-        return new NodeOptions(kafka, key, main, name, null, NodeOptions.Upstream.NONE);
+        ObjectStoreSettings objects = ObjectStoreSettings.folder(root.resolve("objects"), Duration.ofMinutes(10));
+        return new NodeOptions(kafka, key, main, name, objects, NodeOptions.Upstream.NONE);
     }
 
     Node start(String name) {

@@ -106,10 +106,6 @@ class DatabaseObjectsTest {
 
     @Test
     void withoutItsObjectStoreALeaderTakesDocumentsButNoLargeAttachment() throws IOException {
-        Replicas.Server storeless = cluster.start("storeless", "shop", cluster.objects(null));
-        OpenDatabase without = storeless.lead();
-        assertThatThrownBy(() -> attach(without)).hasMessageContaining("--object-store");
-        storeless.close();
 
         Replicas.Server leader = cluster.start("leader", "shop", cluster.objects(RARELY));
         Files.move(folder.resolve("objects"), folder.resolve("unmounted"));

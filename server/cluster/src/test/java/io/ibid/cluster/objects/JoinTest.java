@@ -180,17 +180,6 @@ class JoinTest {
 
     @Test
     @Tag("long")
-    void attachmentFilesNeedAnObjectStore() {
-        assertThatThrownBy(() -> Join.run(main, cluster.objects(null), cluster))
-                .hasMessageContaining("add --object-store");
-
-        assertThat(cluster.createdTopics).isEmpty();
-        assertThat(cluster.topicOf("main")).isNull();
-        assertStillSingle();
-    }
-
-    @Test
-    @Tag("long")
     void aBackupOfFollowersRestoresIntoASingleServerAndIntoAnotherCluster() throws IOException {
         StoreId original = storeId(main);
         ClusterObjects objects = cluster.objects(RARELY);

@@ -61,12 +61,8 @@ final class Replicas implements Join.Cluster, AutoCloseable {
         this.root = root;
     }
 
-    /** @param checkpointInterval null for a server without an object store */
     ClusterObjects objects(Duration checkpointInterval) {
-        return objectsWith(
-                checkpointInterval == null
-                        ? null
-                        : ObjectStoreSettings.folder(root.resolve("objects"), checkpointInterval));
+        return objectsWith(ObjectStoreSettings.folder(root.resolve("objects"), checkpointInterval));
     }
 
     ClusterObjects objectsWith(ObjectStoreSettings settings) {

@@ -8,8 +8,6 @@ import io.ibid.cluster.ClusterKey;
 import io.ibid.cluster.objects.store.FolderStore;
 import io.ibid.core.attachment.store.BlobDigest;
 import io.ibid.core.env.Blobs;
-import io.ibid.core.error.ErrorCode;
-import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
@@ -245,18 +243,5 @@ class SharedAttachmentsTest {
             leader.collectGarbage();
             assertThat(uploads()).isEmpty();
         }
-    }
-
-    @Test
-    void withoutAnObjectStoreNoFileIsBegun() {
-        store = SharedStore.connect(null, ClusterKey.random(), new MemoryAgreement(), false);
-        Leader leader = new Leader(1);
-
-        assertThatThrownBy(leader::upload).hasMessageContaining("--object-store");
-        assertThatThrownBy(() -> leader.blobs.partial(NAME))
-                .hasMessageContaining("--object-store")
-                .isInstanceOfSatisfying(
-                        IbidException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.VALIDATION));
-        assertThat(folder.resolve("server1")).doesNotExist();
     }
 }

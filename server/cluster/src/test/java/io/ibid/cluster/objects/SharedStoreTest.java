@@ -26,18 +26,18 @@ class SharedStoreTest {
     Path folder;
 
     private SharedStore connect(String name) {
-        return SharedStore.connect(name == null ? null : new FolderStore(folder.resolve(name)), key, agreement, false);
+        return SharedStore.connect(new FolderStore(folder.resolve(name)), key, agreement, false);
     }
 
     @Test
-    void aServerWithAnotherStoreOrWithNoneIsRefused() {
+    void aServerWithAnotherStoreIsRefused() {
         connect("shared");
 
         assertThatThrownBy(() -> connect("local"))
                 .hasMessageContainingAll(
                         folder.resolve("local") + " is not this cluster's",
                         folder.resolve("shared").toString());
-        assertThatThrownBy(() -> connect(null)).hasMessageContaining("start this server with --object-store");
+
         assertThat(folder.resolve("local")).doesNotExist();
     }
 
@@ -47,7 +47,7 @@ class SharedStoreTest {
         Files.move(folder.resolve("mount"), folder.resolve("elsewhere"));
 
         assertThatThrownBy(running::files).hasMessageContaining("is not this cluster's");
-        assertThat(connect("elsewhere").isConfigured()).isTrue();
+        assertThat(connect("elsewhere").files()).isNotNull();
     }
 
     @Test
@@ -69,17 +69,6 @@ class SharedStoreTest {
 
         assertThat(folder.resolve("shared").resolve(key.clusterId()).toFile().list())
                 .hasSize(1);
-    }
-
-    @Test
-    void aRunningServerWithoutAStoreLearnsThatTheClusterHasGotOne() {
-        SharedStore without = connect(null);
-        assertThat(without.exists()).isFalse();
-
-        connect("shared");
-
-        assertThat(without.exists()).isTrue();
-        assertThatThrownBy(without::files).hasMessageContaining("--object-store");
     }
 
     @Test

@@ -5,19 +5,15 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.transport.tls.Authorities;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.Pem;
-import io.ibid.runtime.version.Release;
 import io.ibid.server.audit.AuditLog;
 import io.ibid.server.auth.DeviceCredentials;
 import io.ibid.server.auth.KeyRotation;
 import io.ibid.server.database.PerDatabase;
-import io.ibid.server.http.Failure;
 import io.ibid.server.routing.Exchange;
 import java.security.cert.CertificateEncodingException;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
-import java.util.Collection;
 import java.util.HexFormat;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Shows, rotates and retires the CA and the signing key of a database. */
@@ -25,24 +21,20 @@ public final class AuthorityHandler {
     private final PerDatabase<DeviceCredentials> credentials;
     private final AuditLog audit;
     private final InstantSource clock;
-    private final Supplier<Collection<String>> releases;
+
     private final Runnable afterRotation;
 
     /**
      * Creates the handler.
      *
-     * @param releases supplies the releases that the cluster's servers run
      */
     public AuthorityHandler(
-            PerDatabase<DeviceCredentials> credentials,
-            AuditLog audit,
-            InstantSource clock,
-            Supplier<Collection<String>> releases,
-            Runnable afterRotation) {
+            PerDatabase<DeviceCredentials> credentials, AuditLog audit, InstantSource clock, Runnable afterRotation) {
+
         this.credentials = credentials;
         this.audit = audit;
         this.clock = clock;
-        this.releases = releases;
+
         this.afterRotation = afterRotation;
     }
 
@@ -51,11 +43,7 @@ public final class AuthorityHandler {
     }
 
     public void rotate(Exchange exchange) {
-        if (releases.get().stream().anyMatch(Release::isBefore030)) {
-            throw Failure.conflict("cannot rotate the keys of the database " + exchange.databaseId()
-                            + ": a server of release 0.2.0 would keep using the old ones; upgrade every server first")
-                    .rejection();
-        }
+
         Authorities rotated = rotation(exchange).rotate(clock.instant().truncatedTo(ChronoUnit.SECONDS));
         afterRotation.run();
         respond(exchange, "authority.rotate", rotated);

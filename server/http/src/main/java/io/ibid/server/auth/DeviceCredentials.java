@@ -27,7 +27,6 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.login.Logins;
-import io.ibid.runtime.version.Release;
 import io.ibid.server.auth.DeviceTokens.Token;
 import io.ibid.server.auth.KnownLogin.Origin;
 import io.ibid.server.backup.RestoreHold;
@@ -37,7 +36,6 @@ import io.ibid.server.routing.Role;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Base64;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -69,7 +67,6 @@ public final class DeviceCredentials {
     private final OpenDatabase database;
     private final KnownLogins known;
     private final InstantSource clock;
-    private final Supplier<Collection<String>> releases;
     private final DeviceTokens tokens;
     private final Memberships memberships;
     private final RestoreHold hold;
@@ -99,17 +96,12 @@ public final class DeviceCredentials {
      * Sets whether the database's peer port requires credentials, and revokes the development logins of an earlier
      * configuration.
      *
-     * @param releases supplies the releases that the cluster's servers run
      */
-    public DeviceCredentials(
-            OpenDatabase database,
-            IdentityProviders providers,
-            InstantSource clock,
-            Supplier<Collection<String>> releases) {
+    public DeviceCredentials(OpenDatabase database, IdentityProviders providers, InstantSource clock) {
         this.database = database;
         this.known = new KnownLogins(database);
         this.clock = clock;
-        this.releases = releases;
+
         this.tokens = new DeviceTokens(database.databaseId(), database.deviceKeys());
         this.memberships = new Memberships(database, clock);
         this.hold = new RestoreHold(database);
@@ -187,8 +179,8 @@ public final class DeviceCredentials {
      *
      * @param digest the digest of the revocations that the device has; empty if it sent none
      * @param bytesMax bounds the revocations
-     * @param followsSets false for a device before 0.6.0, which has only the values that its credential holds
-     * @param store null if the device has not named it, as before 0.6.0
+     * @param followsSets false for a regional server, which has only the values that its credential holds
+     * @param store null if the device has not named it
      */
     record Wanted(
             String digest,
@@ -220,9 +212,7 @@ public final class DeviceCredentials {
         long issuedAtMs = clock.millis();
         Configuration used = configuration;
         Identity identity = used.providers().authenticate(provider, database.databaseId(), token, request);
-        if (identity.template() != null) {
-            requireKnownToCluster(identity.template());
-        }
+
         long expiresAtMs = clock.millis() + identity.lifetime().toMillis();
         boolean isDevelopment = provider.equals(Logins.DEVELOPMENT);
         Grant grant = identity.grant(issuedAtMs, expiresAtMs).withProvider(isDevelopment ? "" : provider);
@@ -266,18 +256,6 @@ public final class DeviceCredentials {
             });
         } catch (IbidException e) {
             throw LoginException.unavailable(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private void requireKnownToCluster(PermissionsTemplate template) throws LoginException {
-        if (releases.get().stream().anyMatch(Release::isBefore050)) {
-            // As the leader, such a server would accept the certificate at its peer port.
-            throw LoginException.unavailable(
-                    "the permissions have sets, which a server before 0.5.0 cannot enforce; upgrade every server first");
-        }
-        if (releases.get().stream().anyMatch(Release::isBefore060) && template.needs060()) {
-            throw LoginException.unavailable("the permissions use flatten, clock() or more than 8 sets, which a server"
-                    + " before 0.6.0 cannot enforce; upgrade every server first");
         }
     }
 

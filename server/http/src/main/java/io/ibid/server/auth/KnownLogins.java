@@ -9,7 +9,6 @@ import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.sync.KnownDevice;
-import io.ibid.runtime.version.Release;
 import io.ibid.server.auth.DeviceTokens.Token;
 import io.ibid.server.auth.KnownLogin.Origin;
 import java.util.ArrayList;
@@ -117,9 +116,9 @@ final class KnownLogins {
      * of relayed devices from the mesh.
      */
     RevocationEffect effectOf(Revocation revocation) {
-        List<KnownDevice> mesh = database.mesh().devices();
-        List<KnownDevice> devices = new ArrayList<>(mesh);
-        newestFirst().forEach(login -> devices.add(new KnownDevice(login.device(), login.grant(), "")));
+
+        List<KnownDevice> devices = new ArrayList<>(database.mesh().devices());
+        newestFirst().forEach(login -> devices.add(new KnownDevice(login.device(), login.grant())));
         Set<PeerKey> matched = new HashSet<>();
         for (KnownDevice device : devices) {
             if (revocation.selects(device.key(), device.login())) {
@@ -131,15 +130,7 @@ final class KnownLogins {
             warnings.add(
                     "the revocation matches no device that this server knows; check the names, values, case and types in its filter");
         }
-        long outdated = mesh.stream()
-                .filter(device -> !matched.contains(device.key()) && Release.isBefore030(device.release()))
-                .count();
-        if (revocation.isWrapped() && outdated > 0) {
-            warnings.add(
-                    "devices of a release before 0.3.0 do not obey a filter on peerKey or provider, and go on syncing with a revoked"
-                            + " neighbour; this server knows " + outdated
-                            + " of them, so upgrade them or revoke by userID too");
-        }
+
         if (!database.revocations().isEnforced()) {
             warnings.add("this server obeys no revocation, because peer_certificate_revocation_check_enabled is false");
         }

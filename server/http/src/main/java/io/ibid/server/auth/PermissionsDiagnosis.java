@@ -132,7 +132,7 @@ final class PermissionsDiagnosis {
         Map<SetLimit, String> details = new EnumMap<>(SetLimit.class);
         if (set.inCredential() < set.values().size()) {
             details.put(
-                    isOlderDevice ? SetLimit.OLDER_DEVICE : SetLimit.CREDENTIAL,
+                    isOlderDevice ? SetLimit.ONLY_CREDENTIAL : SetLimit.CREDENTIAL,
                     "A credential has at most " + PERMISSIONS_BYTES.value() + " bytes of rules, and holds "
                             + set.inCredential() + " of the " + set.values().size() + " values."
                             + (set.tooLargeForCredential() == 0

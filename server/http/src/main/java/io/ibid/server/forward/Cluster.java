@@ -93,9 +93,6 @@ public interface Cluster {
      */
     boolean drop(String databaseId);
 
-    /** Returns the releases that the servers run. */
-    Collection<String> releases();
-
     /**
      * Returns an entry of the local state in this server's replica of the main database. Returns null if the entry is
      * absent, or the replica is not open.

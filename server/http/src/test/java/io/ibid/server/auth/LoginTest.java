@@ -78,8 +78,7 @@ final class LoginTest {
     }
 
     private DeviceCredentials credentials(OpenDatabase database, String developmentToken, boolean isLoopback) {
-        return new DeviceCredentials(
-                database, new IdentityProviders(List.of(), developmentToken, isLoopback), clock, List::of);
+        return new DeviceCredentials(database, new IdentityProviders(List.of(), developmentToken, isLoopback), clock);
     }
 
     private static Grant hello(DeviceCredentials credentials, Headers upgrade, PeerKey sender, String jwt) {

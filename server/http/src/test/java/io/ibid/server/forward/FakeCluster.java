@@ -18,7 +18,6 @@ import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.runtime.diagnosis.Finding;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
-import io.ibid.runtime.version.Release;
 import io.ibid.server.RealServer;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
@@ -125,7 +124,6 @@ final class FakeCluster implements AutoCloseable {
         /** The server that this one wrongly believes to lead all databases, or null. */
         volatile @Nullable Node believedLeader;
 
-        volatile String release = Release.VERSION;
         volatile boolean failsBarriers;
         volatile boolean knowsOnlyMain;
 
@@ -274,11 +272,6 @@ final class FakeCluster implements AutoCloseable {
             lead(databaseId, null);
             drops.merge(databaseId, 1, Integer::sum);
             return ids.remove(databaseId);
-        }
-
-        @Override
-        public Collection<String> releases() {
-            return nodes.stream().map(node -> node.release).toList();
         }
 
         @Override

@@ -65,7 +65,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -138,7 +137,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void a_device_follows_its_memberships_across_leaders_but_an_older_server_prevents_new_logins() throws IOException {
+    void a_device_follows_its_memberships_across_leaders() throws IOException {
         try (JobsWebhook webhook = new JobsWebhook()) {
             front.call(
                     "POST",
@@ -154,18 +153,6 @@ class LeaderChangeTest {
                 leader.execute(remove("a", "ann"));
                 awaitJobs(device, "b");
                 assertThat(webhook.logins()).isOne();
-
-                Supplier<Throwable> login = () -> device.getAuth()
-                        .login("ann", "shops")
-                        .toCompletableFuture()
-                        .join()
-                        .exception();
-                leader.release = "0.4.0";
-                assertThat(login.get()).hasMessageContaining("upgrade every server first");
-                leader.release = "0.5.0";
-                assertThat(login.get()).isNull();
-                webhook.useTimes();
-                assertThat(login.get()).hasMessageContaining("before 0.6.0");
             }
         }
     }
@@ -418,19 +405,6 @@ class LeaderChangeTest {
                 .contains("ibid_cluster_forwarded_requests_total 3.0", "jvm_");
         cluster.lead("demo", node);
         assertThat(node.send(node.request("/demo/metrics", key)).join().body()).contains("ibid_server_commits_total");
-    }
-
-    @Test
-    void a_rotation_waits_until_no_server_runs_the_previous_release() {
-        String current = front.release;
-        front.release = "0.1.0"; // what release 0.2.0 reports
-        HttpResponse<String> refused = leader.call("POST", "/api/v5/auth/authority/rotate", "");
-        assertThat(refused.statusCode()).isEqualTo(409);
-        assertThat(refused.body()).contains("upgrade every server first");
-
-        front.release = current;
-        assertThat(field(front.call("POST", "/api/v5/auth/authority/rotate", ""), "state"))
-                .isEqualTo("overlap");
     }
 
     @Test

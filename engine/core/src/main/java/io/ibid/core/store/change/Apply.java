@@ -191,7 +191,7 @@ public final class Apply {
             case Change.Feeds step -> feeds.step(step.step());
             case Change.Renewal renewal -> tables.renew(renewal.storeId());
         }
-        tables.indexes().discardOutdatedEntries();
+
         for (SidePut side : change.sidePuts()) {
             side.writeTo(batch, commit);
         }

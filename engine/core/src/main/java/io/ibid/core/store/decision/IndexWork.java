@@ -59,12 +59,7 @@ public final class IndexWork {
                 ErrorCode.QUERY_EVALUATION, "an index with the given name already exists on the given collection");
     }
 
-    /** Creates a full-text index for a store that release 0.4.0 must still open. {@link #create} has accepted it. */
-    public static Change createOutdated(Head head, IndexShape shape) {
-        return step(head, new IndexStep.CreateOutdated(shape));
-    }
-
-    /** Begins to rebuild the outdated indexes. Release 0.4.0 rejects the store from then on. */
+    /** Begins to rebuild the outdated indexes. */
     public static Change replaceOutdated(Head head) {
         return step(head, new IndexStep.ReplaceOutdated());
     }

@@ -14,9 +14,6 @@ public sealed interface IndexStep {
     /** Creates an index without entries. */
     record Create(IndexShape shape) implements IndexStep {}
 
-    /** Defines a full-text index as {@linkplain Index.Outdated outdated}, so that release 0.4.0 can read it. */
-    record CreateOutdated(IndexShape shape) implements IndexStep {}
-
     /** Drops each outdated index, and creates it again without entries. */
     record ReplaceOutdated() implements IndexStep {}
 

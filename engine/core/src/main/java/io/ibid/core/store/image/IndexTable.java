@@ -96,13 +96,13 @@ public final class IndexTable {
     public void step(IndexStep step) {
         int versionBefore = indexes.requiredVersion();
         switch (step) {
-            case IndexStep.Create create -> create(create.shape(), false);
-            case IndexStep.CreateOutdated create -> create(create.shape(), true);
+            case IndexStep.Create create -> create(create.shape());
+
             case IndexStep.Drop drop -> drop(drop.number());
             case IndexStep.ReplaceOutdated replace -> {
                 for (Index index : indexes.outdated()) {
                     drop(index.number());
-                    create(index.shape(), false);
+                    create(index.shape());
                 }
             }
             case IndexStep.Build build -> {
@@ -126,24 +126,9 @@ public final class IndexTable {
         }
     }
 
-    /**
-     * Replaces the outdated indexes that have entries by empty ones. Every change does that, since it does not maintain
-     * those entries, and a server of release 0.4.0 may lead next.
-     */
-    public void discardOutdatedEntries() {
-        for (Index index : indexes.outdated()) {
-            if (index.state() instanceof Index.Outdated outdated && outdated.started()) {
-                drop(index.number());
-                create(index.shape(), true);
-            }
-        }
-    }
-
-    private void create(IndexShape shape, boolean isOutdated) {
+    private void create(IndexShape shape) {
         indexes = indexes.created(shape);
-        if (isOutdated) {
-            indexes = indexes.moved(indexes.lastNumber(), new Index.Outdated(false));
-        }
+
         batch.put(Keys.meta(Keys.INDEX_NUMBER), Metadata.number(indexes.lastNumber()));
         define(indexes.lastNumber());
     }

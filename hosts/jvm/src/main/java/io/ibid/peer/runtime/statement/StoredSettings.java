@@ -1,10 +1,8 @@
 package io.ibid.peer.runtime.statement;
 
 import io.ibid.core.env.Logs;
-import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.execution.Settings;
-import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.DittoParameters;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.LocalState;
@@ -12,7 +10,6 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -33,8 +30,6 @@ public final class StoredSettings implements Settings {
 
     /** Makes changes take effect in the order in which they were stored. */
     private final ReentrantLock changing = new ReentrantLock();
-
-    private volatile BooleanSupplier hasReplicaWithoutSchemas = () -> false;
 
     public StoredSettings(Parameters parameters, BlockingLocalState state) {
         this.parameters = parameters;
@@ -86,23 +81,12 @@ public final class StoredSettings implements Settings {
                 : json.substring(0, json.offsetByCodePoints(0, LOGGED_CHARACTERS_MAX)) + "…";
     }
 
-    /** Rejects a schema while the condition holds, which says that a replica would ignore it. */
-    public void rejectSchemaWhile(BooleanSupplier condition) {
-        hasReplicaWithoutSchemas = condition;
-    }
-
     @Override
     public Setting set(String name, Value value) {
         if (!Parameters.isSettable(name, value)) {
             return parameters.set(name, value); // changes nothing, and says why
         }
-        if (name.equals(Catalogue.SCHEMA.name())
-                && !value.equals(Catalogue.SCHEMA.standard())
-                && hasReplicaWithoutSchemas.getAsBoolean()) {
-            throw new IbidException(
-                    ErrorCode.QUERY_UNSUPPORTED,
-                    "a server before 0.5.0 would ignore the schema when it leads; upgrade every server of the cluster first");
-        }
+
         return change(() -> {
             state.put(NAMESPACE, DittoParameters.currentName(name), value);
             return parameters.set(name, value);
