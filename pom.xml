@@ -363,7 +363,7 @@
       <id>checked</id>
       <activation><property><name>!fast</name></property></activation>
       <!-- They bring a formatter and Spring, which ./ibid shall not have to fetch when it builds itself. -->
-      <modules><module>.mvn/format</module><module>sdks/kotlin-extensions</module><module>sdks/kotlin</module><module>sdks/android</module><module>sdks/junit</module><module>sdks/spring</module><module>hosts/wasm</module><module>hosts/native</module><module>sdks/scenarios</module><module>examples</module><module>examples/android-tests</module><module>dev/distribution</module><module>dev/acceptance</module><module>dev/suite</module></modules>
+      <modules><module>.mvn/format</module><module>sdks/kotlin</module><module>sdks/android</module><module>sdks/junit</module><module>sdks/spring</module><module>hosts/wasm</module><module>hosts/native</module><module>sdks/scenarios</module><module>examples</module><module>examples/android-tests</module><module>dev/distribution</module><module>dev/acceptance</module><module>dev/suite</module></modules>
       <build>
         <plugins>
           <plugin>
@@ -472,7 +472,7 @@
     <profile>
       <!-- ./ibid install -->
       <id>libraries</id>
-      <modules><module>sdks/kotlin-extensions</module><module>sdks/kotlin</module><module>sdks/android</module><module>sdks/junit</module><module>sdks/spring</module><module>sdks/java-rocksdb/platforms</module><module>sdks/bom</module></modules>
+      <modules><module>sdks/kotlin</module><module>sdks/android</module><module>sdks/junit</module><module>sdks/spring</module><module>sdks/java-rocksdb/platforms</module><module>sdks/bom</module></modules>
       <build>
         <plugins>
           <plugin>

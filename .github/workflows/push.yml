@@ -52,7 +52,6 @@ jobs:
           - sdks/js
           - sdks/junit
           - sdks/kotlin
-          - sdks/kotlin-extensions
           - sdks/node
           - sdks/rust
           - sdks/spring

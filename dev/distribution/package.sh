@@ -2,7 +2,7 @@
 # A package has three steps: check what it needs, build its files into $staging, and deliver them.
 # shellcheck shell=bash
 
-LIBRARY_MODULES=:ibid-bom,:ibid-junit,:ibid-spring-boot-starter,:ibid-server,:ibid-kotlin,:ibid-android,:ibid-bluez,:ibid-rocksdb
+LIBRARY_MODULES=:ibid-bom,:ibid-junit,:ibid-spring-boot-starter,:ibid-server,:ibid-kotlin-sdk,:ibid-android,:ibid-bluez,:ibid-rocksdb
 
 # --- The command line -----------------------------------------------------------------------------------------------
 

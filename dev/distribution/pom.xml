@@ -12,7 +12,7 @@
   <description>The archives of `./ibid package`, and tests of what users install.</description>
 
   <properties>
-    <ibid.reads>docs examples CHANGELOG.md LICENSE hosts/native/include/ibid-calls.md sdks/kotlin-extensions/README.md</ibid.reads>
+    <ibid.reads>docs examples CHANGELOG.md LICENSE hosts/native/include/ibid-calls.md</ibid.reads>
     <!-- ./ibid package names the folder of the built site. An archive that Maven builds by itself has none. -->
     <ibid.site>${project.build.directory}/no-site</ibid.site>
     <ibid.test.jvms>1</ibid.test.jvms>

@@ -7,7 +7,7 @@ unset CDPATH
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 config=$root/dev/site/api
-sdks=(javascript kotlin kotlin-extensions java python dart flutter swift csharp go rust cpp c)
+sdks=(javascript kotlin java python dart flutter swift csharp go rust cpp c)
 PATH=${JAVA_HOME:+$JAVA_HOME/bin:}$PATH
 
 has() { command -v "$1" > /dev/null; }
@@ -22,7 +22,7 @@ at_least() {
 missing_for() {
   case $1 in
     javascript) has npm && at_least 22 node --version || echo "Node 22 or newer with npm" ;;
-    java | kotlin*) has mvn && at_least 21 javadoc --version || echo "Maven, and JDK 21 or newer" ;;
+    java | kotlin) has mvn && at_least 21 javadoc --version || echo "Maven, and JDK 21 or newer" ;;
     python) at_least 3.10 python3 -c 'import ensurepip, sys; print(sys.version)' || echo "Python 3.10 or newer with venv" ;;
     dart) at_least 3.12 dart --version || echo "Dart 3.12 or newer" ;;
     flutter) at_least 3.12 dart --version && flutter_folder > /dev/null || echo "Dart 3.12 or newer, and sdks/flutter/toolchain.sh install" ;;
@@ -76,7 +76,6 @@ dokka() {
 }
 
 build_kotlin() { dokka ibid-kotlin-sdk kotlin android <<< "The Kotlin SDK, and the classes that ibid-android adds to it."; }
-build_kotlin_extensions() { without_links "$root/sdks/kotlin-extensions/README.md" | sed 1d | dokka ibid-kotlin kotlin-extensions; }
 
 build_java() {
   maven dependency:build-classpath "-Dmdep.outputFile=$PWD/classpath"

@@ -20,7 +20,6 @@
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-junit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-jvm</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.ibid</groupId><artifactId>ibid-kotlin</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-kotlin-sdk</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-lite</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-peer</artifactId><version>${project.version}</version></dependency>

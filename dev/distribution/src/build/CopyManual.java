@@ -35,12 +35,7 @@ final class CopyManual {
             }
         }
         List<Path> files = new ArrayList<>();
-        for (String part : List.of(
-                "docs",
-                "examples",
-                "CHANGELOG.md",
-                "hosts/native/include/ibid-calls.md",
-                "sdks/kotlin-extensions/README.md")) {
+        for (String part : List.of("docs", "examples", "CHANGELOG.md", "hosts/native/include/ibid-calls.md")) {
             collect(root, Path.of(part), files);
         }
         for (Path file : files) {

@@ -28,13 +28,16 @@ import picocli.CommandLine.Model.OptionSpec;
 class ReleasedInterfaceTest {
     static final List<String> RELEASES = List.of("0.6.0");
 
+    /** Every restore holds the logins, and the command {@code hold} releases them. docs/upgrading.md has the step. */
+    private static final String WITHDRAWN = "\\./ibid (logins|restore --hold-logins) .*";
+
     @ParameterizedTest
     @FieldSource("RELEASES")
     void every_released_command_and_flag_is_there_and_no_further_flag_is_required(String release) throws IOException {
         List<String> current = describe(Main.commandLine());
         // A command that no longer requires any flag, or a positional parameter, still accepts every released call.
         // So does one whose flag has become repeatable, since a repetition was an error.
-        assertThat(resource("commands-" + release + ".txt").lines())
+        assertThat(resource("commands-" + release + ".txt").lines().filter(line -> !line.matches(WITHDRAWN)))
                 .allSatisfy(line -> assertThat(current)
                         .containsAnyOf(
                                 line,

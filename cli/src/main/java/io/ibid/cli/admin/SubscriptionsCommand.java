@@ -101,7 +101,7 @@ public final class SubscriptionsCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Returns the arguments of {@link #ADD}.  A null priority stands for the default. */
+    /** Returns the arguments of {@link #ADD}. A null priority stands for the default. */
     public static Value.Struct argumentsOfAdd(String query, Value.Struct arguments, @Nullable Priority priority) {
         Value.Struct.Builder row =
                 Value.Struct.builder().put("query", Value.of(query)).put("args", arguments);

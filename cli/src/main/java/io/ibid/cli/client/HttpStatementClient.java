@@ -120,7 +120,7 @@ public final class HttpStatementClient implements StatementClient {
         return null;
     }
 
-    /** Checks the server's limit.  If the key may not ask for it, the default is assumed. */
+    /** Checks the server's limit. If the key may not ask for it, the default is assumed. */
     @Override
     public @Nullable String attachmentRejection(long length) {
         long limit = whoAmI().get("maxAttachmentBytes") instanceof Value.Int(long bytes)

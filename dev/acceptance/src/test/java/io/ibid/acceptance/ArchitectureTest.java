@@ -58,7 +58,6 @@ class ArchitectureTest {
             new Module("sdks/java", "peer.sdk", "hosts/jvm"),
             new Module("sdks/java-rocksdb", "peer.rocksdb", "sdks/java"),
             new Module("sdks/kotlin", "kotlin", "sdks/java"),
-            new Module("sdks/kotlin-extensions", "kotlin", "sdks/java"),
             new Module("sdks/android", "android", "sdks/kotlin"),
             new Module("sdks/junit", "junit", "sdks/java"),
             new Module("sdks/spring", "spring", "sdks/java"),
@@ -76,7 +75,7 @@ class ArchitectureTest {
 
     /** Ditto's API fixes the packages of its classes, so these modules hold packages that are named after others. */
     private static final Map<String, String> SHARED_PACKAGES =
-            Map.of("sdks/kotlin-extensions", "sdks/kotlin", "sdks/android", "sdks/android sdks/kotlin sdks/java");
+            Map.of("sdks/android", "sdks/android sdks/kotlin sdks/java");
 
     /** The subpackages of a module, and a dot for its own package. Each may use only those after it. */
     private static final Map<String, String> LAYERS = Map.of(
@@ -228,10 +227,9 @@ class ArchitectureTest {
     }
 
     /** Its classes are not on this class path, so the test reads its sources. */
-    @ParameterizedTest
-    @ValueSource(strings = {"sdks/kotlin", "sdks/kotlin-extensions"})
-    void a_kotlin_module_uses_only_the_public_sdk(String module) throws IOException {
-        for (Path source : sources(module)) {
+    @Test
+    void the_kotlin_sdk_uses_only_the_public_sdk() throws IOException {
+        for (Path source : sources("sdks/kotlin")) {
             assertThat(Files.readString(source))
                     .as("%s", source)
                     .doesNotContainPattern("io\\.ibid\\.(?!kotlin|legacy|serialization|transports)[a-z]+\\.");
@@ -303,7 +301,6 @@ class ArchitectureTest {
                 "sdks/java",
                 "sdks/java-rocksdb",
                 "sdks/kotlin",
-                "sdks/kotlin-extensions",
                 "sdks/android",
                 "server/http",
                 "server/cluster",

@@ -135,15 +135,6 @@ class FreshCloneTest {
     }
 
     @Test
-    void a_kotlin_project_can_do_without_native_code() throws Exception {
-        String lines = "repositories { mavenLocal(); mavenCentral() }\n"
-                + Project.codeBlock(Project.ROOT.resolve("sdks/kotlin-extensions/README.md"), "exclude(module");
-        assertThat(runWithGradle(Programs.require("gradle"), lines))
-                .contains("ibid-kotlin-", "ibid-lite-")
-                .doesNotContain("rocksdb");
-    }
-
-    @Test
     void a_project_with_the_native_library_of_one_platform_adds_at_most_30_mb() throws Exception {
         List<File> jars = assertProjectRuns(forThisPlatform("<classifier>"));
         assertThat(jars.stream().mapToLong(File::length).sum()).isLessThanOrEqualTo(30_000_000);

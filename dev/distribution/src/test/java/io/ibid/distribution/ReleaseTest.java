@@ -84,7 +84,7 @@ class ReleaseTest {
         new Command(folder, "tar", "-xzf", release.resolve("ibid-maven-" + Project.VERSION + ".tar.gz")).output();
         Path group = folder.resolve("ibid-maven/io/ibid");
         assertThat(group.toFile().list())
-                .contains("ibid", "ibid-peer", "ibid-lite", "ibid-server", "ibid-kotlin", "ibid-kotlin-sdk")
+                .contains("ibid", "ibid-peer", "ibid-lite", "ibid-server", "ibid-kotlin-sdk")
                 .doesNotContain("ibid-cli", "ibid-bench", "ibid-simulation", "ibid-calls", "ibid-web", "ibid-native");
         assertThat(group.resolve("ibid-android/%1$s/ibid-android-%1$s.aar".formatted(Project.VERSION)))
                 .isNotEmptyFile();

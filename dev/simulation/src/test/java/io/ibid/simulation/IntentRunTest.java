@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the oracle of intent . {@code ReleasedIntentTest} shows that it finds the losses of a release. */
+/** Runs the oracle of intent. {@code ReleasedIntentTest} shows that it finds the losses of a release. */
 @Tag("slow")
 class IntentRunTest {
     /** The races play a seed twice. These few seeds have each optional feature both on and off. */

@@ -38,7 +38,7 @@ class MergingListTest {
     private static final DocumentKey KEY = new DocumentKey("c", DocumentId.of(Value.of(1)));
     private static final int WRITERS = 3;
 
-    /** With a relay, the devices reach each other only through a fourth peer . */
+    /** With a relay, the devices reach each other only through a fourth peer. */
     enum Setting {
         PARTITIONS,
         FAULTS,

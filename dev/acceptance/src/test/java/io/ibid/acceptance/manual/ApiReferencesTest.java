@@ -36,7 +36,6 @@ class ApiReferencesTest {
     @CsvSource(delimiter = '|', textBlock = """
             javascript        | node22  | classes/index.Store.html                     | registerObserver  | ResultReader
             kotlin            | mvn     | ibid-kotlin-sdk/io.ibid.kotlin/index.html    | DittoKeystore     | io.ibid.android
-            kotlin-extensions | mvn     | ibid-kotlin/io.ibid.kotlin/index.html        | observeChanges    | io.ibid.legacy
             java              | mvn     | io/ibid/legacy/package-summary.html          | The same in DQL   | io/ibid/peer
             python            | python3 | ibid.html                                    | register_observer | _native
             dart              | dart    | ibid/Store-class.html                        | registerObserver  | RadioAdapter

@@ -69,7 +69,7 @@ final class OrderScreen {
         return row(succeed(OrderApp.WHOLE, "/*+ {\"#husks\": true} */ SELECT * FROM orders" + where()));
     }
 
-    /** Returns the order or its husk, on which all peers must agree.  */
+    /** Returns the order or its husk, on which all peers must agree. */
     Value.Struct orderOrHusk() {
         return stored.isEmpty() ? husk : stored;
     }

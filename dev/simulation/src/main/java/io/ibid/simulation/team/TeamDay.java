@@ -266,7 +266,7 @@ public final class TeamDay {
         fleet.trace(app.device().address(), "subscribe", app.subscriptions().queries());
     }
 
-    /** Lets a user log out and try to become an admin, before anyone logs in.  */
+    /** Lets a user log out and try to become an admin, before anyone logs in. */
     private void logOutAndEnrol(TeamApp app) {
         Grant login = app.login();
         if (login == null) {

@@ -139,7 +139,7 @@ final class TeamServer {
         database.indexing().resume();
     }
 
-    /** Responds to a login or an exchange once it is recorded.  */
+    /** Responds to a login or an exchange once it is recorded. */
     void respond(SimulatedPeer device, Value.Struct request, Consumer<@Nullable IssuedLogin> done) {
         IssuedLogin login = issue(device, request);
         if (login == null) {

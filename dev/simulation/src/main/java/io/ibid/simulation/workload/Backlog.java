@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
 /**
  * Invariant I19: delivery makes progress. One peer writes a backlog while it is cut off. Then every connection breaks
  * after it has carried an eighth of the backlog's size. The backlog must reach all peers before any pair of them has
- * exchanged a few times its size.  One
+ * exchanged a few times its size. One
  * thread.
  */
 public final class Backlog {

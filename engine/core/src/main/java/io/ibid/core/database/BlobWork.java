@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The undelivered blobs, as the sync status and the waits for delivery see them. A server's synced commit stops before
- * the commit that added the token of such a blob.  Thread-safe.
+ * the commit that added the token of such a blob. Thread-safe.
  */
 final class BlobWork implements UndeliveredSource {
     private final SyncEngine sync;

@@ -108,7 +108,8 @@ public final class UserObjects {
     }
 
     /**
-     * Returns the Jackson module of {@code ibid-kotlin}, if the application has that library. Jackson's own Kotlin
+     * Returns the Jackson module of {@code ibid-kotlin} 0.6.0, so that an application which still has that library keeps its stored names.
+     * Jackson's own Kotlin
      * module is not used: it changes the names of stored fields, which must not happen just because a framework has put
      * it on the class path.
      */
@@ -126,7 +127,7 @@ public final class UserObjects {
     }
 
     /**
-     * Returns the remedy for a Kotlin class that Jackson cannot construct without {@code ibid-kotlin}; empty for all
+     * Returns the remedy for a Kotlin class that Jackson cannot construct without a module; empty for all
      * other failures.
      */
     private static String kotlinRemedy(IOException e) {
@@ -135,7 +136,7 @@ public final class UserObjects {
                 && Arrays.stream(invalid.getType().getRawClass().getAnnotations())
                         .anyMatch(mark -> mark.annotationType().getName().equals("kotlin.Metadata"));
         return isKotlinClass && kotlinSupport().isEmpty()
-                ? "; Kotlin classes need the dependency io.ibid:ibid-kotlin"
+                ? "; Kotlin classes need the Kotlin SDK, or Jackson's Kotlin module in DittoJackson.configure"
                 : "";
     }
 

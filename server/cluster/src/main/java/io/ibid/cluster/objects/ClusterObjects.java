@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One server's access to the cluster's object store, with the threads for its transfers.  Thread-safe.
+ * One server's access to the cluster's object store, with the threads for its transfers. Thread-safe.
  */
 public final class ClusterObjects implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterObjects.class);
@@ -91,7 +91,7 @@ public final class ClusterObjects implements AutoCloseable {
         return store.location();
     }
 
-    /** Returns the warnings for an operator: the object store  is failing. */
+    /** Returns the warnings for an operator: the object store is failing. */
     public List<String> warnings() {
         String outage = store.outage();
         if (outage != null) {
