@@ -61,22 +61,24 @@ std::shared_ptr<SyncSubscription> Sync::register_subscription(std::string query,
 
 SyncSubscriptionSet Sync::get_subscriptions() const { return database_->handles<SyncSubscription>("sync.subscribe"); }
 
-bool Sync::wait_until_synced(std::uint64_t commit_id, std::chrono::milliseconds timeout,
-                             const std::string &peer_key) const {
-    const auto watch = std::make_shared<detail::Watch>(*database_);
+namespace {
+
+/// Waits for the event true of a watch. Returns false after the timeout.
+bool wait_for_true(detail::Database &database, const char *method, const detail::Json &arguments,
+                   std::chrono::milliseconds timeout) {
+    const auto watch = std::make_shared<detail::Watch>(database);
     const Observer cancels_on_return(watch);
     const auto arrival = std::make_shared<std::promise<void>>();
     std::future<void> arrived = arrival->get_future();
-    detail::Listener listener("wait for a commit", 1, [watch, arrival](detail::Json &is_stored) {
-        if (is_stored.get<bool>()) {
+    detail::Listener listener("wait for sync", 1, [watch, arrival](detail::Json &has_arrived) {
+        if (has_arrived.get<bool>()) {
             watch->cancel();
             arrival->set_value();
         }
     });
     listener.on_error = [arrival](const DittoError &error) { arrival->set_exception(std::make_exception_ptr(error)); };
     listener.calls_app = false;
-    watch->start("sync.arrival", {{"commit", commit_id}, {"peerKey", detail::null_if_empty(peer_key)}},
-                 std::move(listener));
+    watch->start(method, arguments, std::move(listener));
 
     // A longer timeout, such as max(), would overflow the clock.
     const std::chrono::milliseconds century = std::chrono::hours(100 * 365 * 24);
@@ -85,6 +87,18 @@ bool Sync::wait_until_synced(std::uint64_t commit_id, std::chrono::milliseconds 
     }
     arrived.get();
     return true;
+}
+
+} // namespace
+
+bool Sync::wait_until_subscriptions_complete(std::chrono::milliseconds timeout) const {
+    return wait_for_true(*database_, "sync.completion", detail::Json::object(), timeout);
+}
+
+bool Sync::wait_until_synced(std::uint64_t commit_id, std::chrono::milliseconds timeout,
+                             const std::string &peer_key) const {
+    return wait_for_true(*database_, "sync.arrival",
+                         {{"commit", commit_id}, {"peerKey", detail::null_if_empty(peer_key)}}, timeout);
 }
 
 } // namespace ditto

@@ -268,6 +268,10 @@ private:
             configure_transports(command, ditto);
         } else if (op == "sync") {
             flag(command, "active") ? sync.start() : sync.stop();
+        } else if (op == "awaitComplete") {
+            if (!sync.wait_until_subscriptions_complete(std::chrono::milliseconds::max())) {
+                throw std::runtime_error("The wait has timed out");
+            }
         } else if (op == "awaitSynced") {
             if (!sync.wait_until_synced(command.at("commit").get<std::uint64_t>(), std::chrono::milliseconds::max())) {
                 throw std::runtime_error("The wait has timed out");

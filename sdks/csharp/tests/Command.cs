@@ -183,6 +183,7 @@ internal sealed class Command(JsonElement fields)
             case "transports": Database.UpdateTransportConfig(EditTransports); break;
             case "sync" when Flag("active"): Database.Sync.Start(); break;
             case "sync": Database.Sync.Stop(); break;
+            case "awaitComplete": await Database.Sync.WhenSubscriptionsCompleteAsync(); break;
             case "awaitSynced": await Database.Sync.WhenSyncedToServerAsync((ulong)Number("commit")); break;
             case "login": return new JsonObject { ["clientInfo"] = await Database.Auth!.LoginAsync(this["token"], this["provider"]) };
             case "onExpiration": SetExpirationHandler(); break;

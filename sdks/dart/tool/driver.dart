@@ -127,6 +127,8 @@ Future<Object?> _run(_Command command, Transaction? transaction) async {
       _configureTransports(command);
     case 'sync':
       command.get<bool>('active') ? command.ditto.sync.start() : command.ditto.sync.stop();
+    case 'awaitComplete':
+      await command.ditto.sync.whenSubscriptionsComplete();
     case 'awaitSynced':
       await command.ditto.sync.whenSynced(command.get('commit'));
     case 'login':

@@ -85,19 +85,25 @@ func (s *Sync) Subscriptions() []*SyncSubscription {
 	return active[*SyncSubscription](s.client)
 }
 
+// WhenSubscriptionsComplete waits until this device has all that its subscriptions select of what its remote peers had
+// at connection. It keeps waiting while the device is offline.
+func (s *Sync) WhenSubscriptionsComplete(ctx context.Context) error {
+	return s.awaitArrival(ctx, "sync.completion", fields{})
+}
+
 // WhenSyncedToServer waits until a server has stored everything up to the commit, with its attachments. It keeps
 // waiting while the device is offline.
 func (s *Sync) WhenSyncedToServer(ctx context.Context, commitID uint64) error {
-	return s.awaitArrival(ctx, fields{"commit": commitID})
+	return s.awaitArrival(ctx, "sync.arrival", fields{"commit": commitID})
 }
 
 // WhenSynced is like [Sync.WhenSyncedToServer], for one peer of the presence graph.
 func (s *Sync) WhenSynced(ctx context.Context, commitID uint64, peerKey string) error {
-	return s.awaitArrival(ctx, fields{"commit": commitID, "peerKey": peerKey})
+	return s.awaitArrival(ctx, "sync.arrival", fields{"commit": commitID, "peerKey": peerKey})
 }
 
-func (s *Sync) awaitArrival(ctx context.Context, arguments fields) error {
-	w := s.client.newWatch("sync.arrival", keepLatest)
+func (s *Sync) awaitArrival(ctx context.Context, method string, arguments fields) error {
+	w := s.client.newWatch(method, keepLatest)
 	if err := w.start(w, arguments); err != nil {
 		return err
 	}

@@ -186,6 +186,9 @@ class Command:
     async def op_sync(self) -> None:
         (self.ditto.sync.start if self["active"] else self.ditto.sync.stop)()
 
+    async def op_await_complete(self) -> None:
+        await self.ditto.sync.when_subscriptions_complete()
+
     async def op_await_synced(self) -> None:
         await self.ditto.sync.when_synced(self["commit"])
 

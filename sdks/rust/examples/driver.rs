@@ -205,6 +205,7 @@ impl Command {
             })?,
             "sync" if self.get("active") => self.ditto().sync().start()?,
             "sync" => self.ditto().sync().stop(),
+            "awaitComplete" => self.ditto().sync().when_subscriptions_complete().await?,
             "awaitSynced" => self.ditto().sync().when_synced_to_server(self.number("commit")).await?,
             "login" => {
                 let login = self.auth()?.login_async(self.text("token"), self.text("provider")).await?;

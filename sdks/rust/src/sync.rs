@@ -1,5 +1,6 @@
 //! Starts and stops sync, and chooses the documents that this device asks for.
 
+use std::ffi::CStr;
 use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Arc, Mutex, Weak};
@@ -104,20 +105,26 @@ impl Sync {
         lock(&self.subscriptions).values().filter(|subscription| !subscription.is_cancelled()).cloned().collect()
     }
 
+    /// Waits until this device has all that its subscriptions select of what its remote peers had at connection. It
+    /// keeps waiting while the device is offline.
+    pub async fn when_subscriptions_complete(&self) -> Result<()> {
+        self.arrival(c"sync.completion", Fields::new()).await
+    }
+
     /// Waits until a server has stored everything up to a [commit](crate::dql::QueryResult::commit_id), including
     /// attachments. It keeps waiting while the device is offline.
     pub async fn when_synced_to_server(&self, commit_id: u64) -> Result<()> {
-        self.arrival(Fields::new().with("commit", commit_id)).await
+        self.arrival(c"sync.arrival", Fields::new().with("commit", commit_id)).await
     }
 
     /// Like [`Self::when_synced_to_server`], for one peer of the presence graph.
     pub async fn when_synced(&self, commit_id: u64, peer_key: &str) -> Result<()> {
-        self.arrival(Fields::new().with("commit", commit_id).with("peerKey", peer_key)).await
+        self.arrival(c"sync.arrival", Fields::new().with("commit", commit_id).with("peerKey", peer_key)).await
     }
 
-    async fn arrival(&self, arguments: Fields) -> Result<()> {
+    async fn arrival(&self, method: &'static CStr, arguments: Fields) -> Result<()> {
         let (mut sender, arrived) = oneshot();
-        let watch = self.client.watch(c"sync.arrival", arguments, LATEST, move |_, event| {
+        let watch = self.client.watch(method, arguments, LATEST, move |_, event| {
             match event.and_then(|event| event.decode()) {
                 Ok(false) => {}
                 outcome => sender.send(outcome.map(drop)),

@@ -78,6 +78,10 @@ public:
     /// Returns the active subscriptions.
     SyncSubscriptionSet get_subscriptions() const;
 
+    /// Waits until this device has all that its subscriptions select of what its remote peers had at connection.
+    /// Returns false after the timeout.
+    bool wait_until_subscriptions_complete(std::chrono::milliseconds timeout) const;
+
     /// Waits until the peer with that key, or else any server, has stored a commit. Returns false after the timeout.
     bool wait_until_synced(std::uint64_t commit_id, std::chrono::milliseconds timeout,
                            const std::string &peer_key = "") const;

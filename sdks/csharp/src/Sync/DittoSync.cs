@@ -43,6 +43,10 @@ public sealed class DittoSync
         return new(watch, query, arguments);
     }
 
+    /// <summary>Completes once this device has all that its subscriptions select of what its remote peers had at connection.</summary>
+    public async Task WhenSubscriptionsCompleteAsync(CancellationToken cancellationToken = default) =>
+        await AwaitTrueAsync(new Watch(client, "sync.completion").Start(null), cancellationToken).ConfigureAwait(false);
+
     /// <summary>Completes once a server has stored a commit of this device.</summary>
     public Task WhenSyncedToServerAsync(ulong commitId, CancellationToken cancellationToken = default) =>
         AwaitArrivalAsync(commitId, null, cancellationToken);
@@ -75,9 +79,12 @@ public sealed class DittoSync
         }
     }
 
-    private async Task AwaitArrivalAsync(ulong commitId, string? peerKey, CancellationToken cancellationToken)
+    private async Task AwaitArrivalAsync(ulong commitId, string? peerKey, CancellationToken cancellationToken) =>
+        await AwaitTrueAsync(new Watch(client, "sync.arrival").Start(null, ("commit", commitId), ("peerKey", peerKey)), cancellationToken)
+            .ConfigureAwait(false);
+
+    private static async Task AwaitTrueAsync(Watch watch, CancellationToken cancellationToken)
     {
-        var watch = new Watch(client, "sync.arrival").Start(null, ("commit", commitId), ("peerKey", peerKey));
         using var lease = new Lease(watch.Cancel);
         while (await watch.NextAsync(cancellationToken).ConfigureAwait(false) is not true)
         {

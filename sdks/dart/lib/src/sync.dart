@@ -33,9 +33,12 @@ final class Sync {
     SyncSubscriptionOptions? options,
   }) => SyncSubscription._(this, query, arguments, options?.priority);
 
+  /// Completes once this device has all that its subscriptions select of what its remote peers had at connection.
+  Future<void> whenSubscriptionsComplete() async => _Arrival(_queue, 'sync.completion', {})._outcome.future;
+
   /// Completes once a server, or else the peer with [peerKey], has stored a [QueryResult.commitID].
   Future<void> whenSynced(int commitID, {String? peerKey}) async =>
-      _Arrival(_queue, {'commit': commitID, 'peerKey': peerKey})._outcome.future;
+      _Arrival(_queue, 'sync.arrival', {'commit': commitID, 'peerKey': peerKey})._outcome.future;
 
   /// Reports whether the server or another configured address is connected, and then each change.
   StateObserver<ConnectionStatus> observeConnection([void Function(ConnectionStatus status)? onChange]) =>
@@ -103,7 +106,7 @@ final class SyncSubscription extends DittoObserver {
 }
 
 final class _Arrival extends DittoObserver {
-  _Arrival(Queue queue, Fields arguments) : super._(queue, 'sync.arrival', arguments);
+  _Arrival(super.queue, super.method, super.arguments) : super._();
 
   final Completer<void> _outcome = Completer();
 

@@ -96,6 +96,8 @@ func (c command) runOn(db *ditto.Ditto, transaction *ditto.Transaction) (any, er
 			return nil, db.Sync().Start()
 		}
 		return nil, db.Sync().Stop()
+	case "awaitComplete":
+		return nil, db.Sync().WhenSubscriptionsComplete(context.Background())
 	case "awaitSynced":
 		return nil, db.Sync().WhenSyncedToServer(context.Background(), c.Commit)
 	case "login":

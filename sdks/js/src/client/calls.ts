@@ -8,7 +8,14 @@ const MAX_CALLS = 250_000;
 const MAX_BYTES = 512 << 20;
 
 /** The watches and setters for whose effects an application waits, and which therefore keep Node's process alive as requests do. */
-const AWAITED_WATCHES = new Set(['store.observe', 'sync.start', 'sync.arrival', 'auth.login', 'attachments.fetch']);
+const AWAITED_WATCHES = new Set([
+  'store.observe',
+  'sync.start',
+  'sync.arrival',
+  'sync.completion',
+  'auth.login',
+  'attachments.fetch',
+]);
 
 /** See `Connection`. Only a request delays closing, and fails in an outage. */
 export type CallKind = 'request' | 'watch' | 'setter';

@@ -152,6 +152,7 @@ const commands = {
     await promise;
   },
   sync: ({ active }, { sync }) => (active ? sync.start() : sync.stop()),
+  awaitComplete: (_, { sync }) => sync.whenSubscriptionsComplete(),
   awaitSynced: ({ commit }, { sync }) => sync.whenSyncedToServer(commit),
   async login({ token, provider }, { auth }) {
     const { clientInfo, error } = await auth.login(token, provider);

@@ -67,10 +67,16 @@ class Sync:
         """Asks other peers for the documents that a query selects. They complete the more urgent requests first."""
         return SyncSubscription(self._queue, query, encode_arguments(arguments), priority)._list_in(self._subscriptions)
 
+    def when_subscriptions_complete(self) -> Pending[None]:
+        """Ends once this device has all that its subscriptions select of what its remote peers had at connection."""
+        outcome: Pending[None] = Pending()
+        _Arrival(self._queue, "sync.completion", {}, outcome)
+        return outcome
+
     def when_synced(self, commit_id: int | None, *, peer_key: str | None = None) -> Pending[None]:
         """Ends once a server, or else the given peer, has stored the `commit_id` of a result. None is an error."""
         outcome: Pending[None] = Pending()
-        _Arrival(self._queue, {"commit": commit_id, "peerKey": peer_key}, outcome)
+        _Arrival(self._queue, "sync.arrival", {"commit": commit_id, "peerKey": peer_key}, outcome)
         return outcome
 
     def observe_connection(
@@ -87,10 +93,10 @@ class Sync:
 class _Arrival(Watch):
     """Ends when its outcome is collected, so that the timeouts of an offline device leave no watches behind."""
 
-    def __init__(self, queue: Queue, arguments: Arguments, outcome: Pending[None]) -> None:
+    def __init__(self, queue: Queue, method: str, arguments: Arguments, outcome: Pending[None]) -> None:
         self._outcome = weakref.ref(outcome, lambda _: self.cancel())
         self._waiters = outcome._listeners  # These keep a waiting task alive, which keeps the outcome.
-        super().__init__(queue, "sync.arrival", arguments)
+        super().__init__(queue, method, arguments)
         outcome._stop = functools.partial(queue.cancel, self._id)
 
     def _on_event(self, event: Any) -> None:

@@ -68,6 +68,7 @@ extension Driver {
             config.connect.tcpServers = Set(command["connect"].elements.map(\.text))
             try ditto.setTransportConfig(config)
         case "sync": if command["active"].isTrue { try ditto.sync.start() } else { ditto.sync.stop() }
+        case "awaitComplete": try await ditto.sync.whenSubscriptionsComplete()
         case "awaitSynced": try await ditto.sync.whenSyncedToServer(commitID: Int64(command["commit"].int))
         case "login": return ["clientInfo": .optional(try await login(ditto, command["token"], command))]
         case "onExpiration": try handleExpiration(command, ditto)

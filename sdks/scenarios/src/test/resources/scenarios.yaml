@@ -628,8 +628,9 @@
     - login: ann
     - subscribe: SELECT * FROM orders
     - sync: true
+    - awaitComplete: null
     - {execute: SELECT state FROM system:sync_subscriptions, until: {rows: [{state: complete}]}}
-    - {execute: SELECT * FROM orders, until: {rows: [{_id: {shop: north}}]}}
+    - {execute: SELECT * FROM orders, ok: {rows: [{_id: {shop: north}}]}}
     - {execute: "INSERT INTO menu DOCUMENTS ({'_id': 'free lunch'})", error: query/permission-denied}
     - execute: ALTER SYSTEM SET forbidden_writes = 'WARN'
     - {execute: "INSERT INTO menu DOCUMENTS ({'_id': 'free lunch'})", as: refused}

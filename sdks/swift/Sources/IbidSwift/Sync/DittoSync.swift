@@ -23,12 +23,18 @@ public final class DittoSync: Sendable {
         try DittoSyncSubscription(client, Query(query, arguments), options.priority)
     }
 
+    /// Waits until this device has all that its subscriptions select of what its remote peers had at connection, or
+    /// until the task is cancelled.
+    public func whenSubscriptionsComplete() async throws { try await arrival("sync.completion", [:]) }
+
     /// Waits until a server has stored a commit of this device, or until the task is cancelled.
-    public func whenSyncedToServer(commitID: Int64) async throws { try await arrival(["commit": commitID]) }
+    public func whenSyncedToServer(commitID: Int64) async throws {
+        try await arrival("sync.arrival", ["commit": commitID])
+    }
 
     /// Waits until a peer has stored a commit of this device, or until the task is cancelled.
     public func whenSynced(commitID: Int64, peerKey: String) async throws {
-        try await arrival(["commit": commitID, "peerKey": peerKey])
+        try await arrival("sync.arrival", ["commit": commitID, "peerKey": peerKey])
     }
 
     /// Reports on the main queue whether a configured address is connected, and otherwise why the last dial has failed.
@@ -37,8 +43,8 @@ public final class DittoSync: Sendable {
         return DittoObserver(client, "sync.connection", on: .main, backlog: DittoObserver.many, handler: report)
     }
 
-    private func arrival(_ request: Fields) async throws {
-        for try await hasArrived: Bool in Watch(client).stream("sync.arrival", request) where hasArrived { return }
+    private func arrival(_ method: String, _ request: Fields) async throws {
+        for try await hasArrived: Bool in Watch(client).stream(method, request) where hasArrived { return }
         throw CancellationError()
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid;
 
+import java.util.function.Function;
 import io.ibid.core.sync.status.CommitOutcomes.Outcome;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
@@ -10,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The pending waits for a commit to reach a remote peer. Thread-safe. */
+/** The pending waits for a commit to reach a remote peer, or for the subscribed documents to arrive here. Thread-safe. */
 @SuppressWarnings("CollectionUndefinedEquality") // the futures are compared by identity
 final class Arrivals {
     private final OpenDatabase database;
@@ -25,32 +26,49 @@ final class Arrivals {
 
     /** @param peerKey null for any server */
     CompletableFuture<Void> when(long commitId, @Nullable String peerKey) {
-        CompletableFuture<Void> arrived = new CompletableFuture<>();
-        waiting.add(arrived);
+        return start(wait -> database.engine().deliveries().watchView(now -> now.of(commitId, peerKey), outcome -> {
+            if (outcome instanceof Outcome.Arrived) {
+                complete(wait);
+            } else if (outcome instanceof Outcome.Failed failed && waiting.remove(wait)) {
+                stages.callback(() -> wait.completeExceptionally(DittoException.of(failed.exception())));
+            }
+        }));
+    }
+
+    CompletableFuture<Void> whenSubscriptionsComplete() {
+        return start(wait -> database.engine().watchCompletion(isComplete -> {
+            if (isComplete) {
+                complete(wait);
+            }
+        }));
+    }
+
+    /** @param watch starts the watch that ends the wait, on the loop */
+    private CompletableFuture<Void> start(Function<CompletableFuture<Void>, Watched.Registration> watch) {
+        CompletableFuture<Void> wait = new CompletableFuture<>();
+        waiting.add(wait);
         if (isClosed) {
             close();
         } else {
-            database.loop().execute(() -> watch(commitId, peerKey, arrived));
+            database.loop().execute(() -> cancelAtEnd(watch.apply(wait), wait));
         }
-        return arrived;
+        return wait;
     }
 
-    /** The application may also end the future, by a cancellation or a timeout. Loop only. */
-    @SuppressWarnings({"NullAway", "FutureReturnValueIgnored"}) // Void has no other value, and the cleanup cannot fail
-    private void watch(long commitId, @Nullable String peerKey, CompletableFuture<Void> arrived) {
-        Watched.Registration watch = database.engine()
-                .deliveries()
-                .watchView(now -> now.of(commitId, peerKey), outcome -> {
-                    if (outcome instanceof Outcome.Arrived && waiting.remove(arrived)) {
-                        stages.callback(() -> arrived.complete(null));
-                    } else if (outcome instanceof Outcome.Failed failed && waiting.remove(arrived)) {
-                        stages.callback(() -> arrived.completeExceptionally(DittoException.of(failed.exception())));
-                    }
-                });
-        arrived.whenComplete((none, failure) -> {
-            waiting.remove(arrived);
+    /** The application may also end the future, by a cancellation or a timeout. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the cleanup cannot fail
+    private void cancelAtEnd(Watched.Registration watch, CompletableFuture<Void> wait) {
+        wait.whenComplete((none, failure) -> {
+            waiting.remove(wait);
             database.loop().execute(watch::cancel);
         });
+    }
+
+    @SuppressWarnings("NullAway") // Void has no other value
+    private void complete(CompletableFuture<Void> wait) {
+        if (waiting.remove(wait)) {
+            stages.callback(() -> wait.complete(null));
+        }
     }
 
     void close() {

@@ -158,6 +158,17 @@ public final class DittoSync {
         return arrivals.when(commitId, null);
     }
 
+    /**
+     * Completes when all subscriptions are complete: this device then has all that they select of what its remote peers
+     * had at connection. The stage keeps waiting without a connection; use {@code orTimeout} on its future to limit the
+     * wait.
+     *
+     * @return a stage that fails only with {@code store/closed}
+     */
+    public CompletionStage<Void> whenSubscriptionsComplete() {
+        return arrivals.whenSubscriptionsComplete();
+    }
+
     /** {@link #registerSubscription(String, Map)}. */
     public DittoSyncSubscription registerSubscription(String query) throws DittoException {
         return registerSubscription(query, (Map<String, ?>) null);

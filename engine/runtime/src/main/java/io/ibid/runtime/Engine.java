@@ -1,5 +1,6 @@
 package io.ibid.runtime;
 
+import java.util.function.Consumer;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.CoalescingTimer;
@@ -69,6 +70,7 @@ public final class Engine {
     private final Mesh mesh;
     private final Device device;
     private final Watched<CommitOutcomes> deliveries;
+    private final Watched<Boolean> completion;
     private final AttachmentDriver attachments;
     private final LogUploads logUploads;
     private final SystemInfo systemInfo;
@@ -109,6 +111,8 @@ public final class Engine {
         logins.whenChanged(device.watchedGraph()::mayHaveChanged);
         this.deliveries = new Watched<>(loop, database.sync().status()::outcomes);
         database.whenDeliveryChanged(deliveries::mayHaveChanged);
+        this.completion = new Watched<>(loop, database.sync().status()::areSubscriptionsComplete);
+        database.sync().status().whenRefreshed(completion::mayHaveChanged);
         this.attachments = new AttachmentDriver(database, loop, env);
         this.logUploads = new LogUploads(runner, env, attachments, host::logArchive);
         this.diagnosis = new SyncDiagnosis(database, host::syncState, refusedSubscriptions, isServer, host.remedies());
@@ -196,6 +200,12 @@ public final class Engine {
 
     public Device device() {
         return device;
+    }
+
+    /** Reports whether all subscriptions are complete, and then each change. Loop only. */
+    public Watched.Registration watchCompletion(Consumer<Boolean> listener) {
+        database.sync().status().refresh(); // the last status may be of an earlier subscription or connection
+        return completion.watch(listener);
     }
 
     /** Returns the outcomes of the waits for commits. Each wait follows its own with {@link Watched#watchView}. */

@@ -24,6 +24,7 @@ final class Methods {
             "presence.observe",
             "smallPeerInfo.observe",
             "sync.arrival",
+            "sync.completion",
             "sync.connection",
             "sync.observe");
 

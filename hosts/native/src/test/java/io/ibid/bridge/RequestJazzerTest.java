@@ -34,6 +34,7 @@ final class RequestJazzerTest implements FuzzTarget {
             "store.next",
             "sync.subscribe",
             "sync.arrival",
+            "sync.completion",
             "transaction.execute",
             "transaction.rollback",
             "presence.decide",

@@ -85,6 +85,11 @@ class DittoSync internal constructor(private val bridge: Bridge, private val sto
     fun registerSubscription(query: String, options: DittoSyncSubscriptionOptions): DittoSyncSubscription =
         registerSubscription(query, null, options)
 
+    /** Suspends until this device has all that its subscriptions select of what its remote peers had at connection. Offline, it keeps waiting. */
+    suspend fun awaitSubscriptionsComplete() {
+        bridge.await { delegate.whenSubscriptionsComplete() }
+    }
+
     /** Suspends until a server has everything up to a [DittoQueryResult.commitId], with its attachments. Offline, it keeps waiting. */
     suspend fun awaitSyncedToServer(commitId: ULong) {
         bridge.await { delegate.whenSyncedToServer(commitId.toLong()) }

@@ -127,6 +127,7 @@ private class Driver : AutoCloseable {
             config.listen.tcp.port = port ?: 0
         }
         "sync" -> if (request.flag("active")) ditto.sync.start() else ditto.sync.stop()
+        "awaitComplete" -> ditto.sync.awaitSubscriptionsComplete()
         "awaitSynced" -> ditto.sync.awaitSyncedToServer(request.number("commit").toULong())
         "login" -> mapOf("clientInfo" to ditto.auth!!.login(request.text("token"), request.text("provider")))
         "onExpiration" -> onExpiration(request, ditto.auth!!)

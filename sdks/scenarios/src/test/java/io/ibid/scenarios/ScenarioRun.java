@@ -37,6 +37,7 @@ final class ScenarioRun {
             entry("cancel", "target"),
             entry("subscribe", "query"),
             entry("sync", "active"),
+            entry("awaitComplete", "db"),
             entry("awaitSynced", "commit"),
             entry("login", "token"),
             entry("onExpiration", "tokens"),

@@ -11,7 +11,7 @@ import io.ibid.runtime.watch.Watched;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The watches that subscribe to documents, and those that report connections and the arrival of a commit. */
+/** The watches that subscribe to documents, and those that report their completion, connections and the arrival of a commit. */
 final class SubscriptionCalls {
     private final Engine engine;
     private final SyncStatus status;
@@ -28,6 +28,7 @@ final class SubscriptionCalls {
         calls.register("sync.subscribe", this::subscribe);
         calls.register("sync.connection", watch -> watch.follow(connection, now -> now));
         calls.register("sync.arrival", this::watchArrival);
+        calls.register("sync.completion", this::watchCompletion);
     }
 
     private void subscribe(Call watch) {
@@ -37,6 +38,10 @@ final class SubscriptionCalls {
             throw Fields.invalid("priority", Priority.CHOICES);
         }
         watch.onCancel(engine.subscribe(watch.text("query"), watch.queryArguments(), options, priority)::close);
+    }
+
+    private void watchCompletion(Call watch) {
+        watch.onCancel(engine.watchCompletion(isComplete -> watch.emit(Value.of(isComplete)))::cancel);
     }
 
     private void watchArrival(Call watch) {

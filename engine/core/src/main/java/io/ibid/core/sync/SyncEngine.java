@@ -1,5 +1,6 @@
 package io.ibid.core.sync;
 
+import io.ibid.core.sync.progress.BackfillCounts;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
@@ -121,7 +122,7 @@ public final class SyncEngine {
                     new MisdatedDocuments(env, published, writer, peers, this::isConnected),
                     new StoreIdRenewal(env.clock(), writer, this::onStoreIdRenewed),
                     progressiveSync,
-                    receivers::isApplying,
+                    new BackfillCounts(),receivers::isApplying,
                     deliveries,
                     new RecentChanges(),
                     new QueryCache(),
@@ -376,6 +377,7 @@ public final class SyncEngine {
         }
         warnOfUnreadableSubscriptions();
         receivers.retainOnceComplete(host.subscriptions()::contains);
+        host.backfillCounts().removeIf(query -> !host.subscriptions().contains(query));
         sessions.all().forEach(Session::onSubscriptionsChanged);
         interestListener.run();
         status.scheduleRefresh();

@@ -227,6 +227,7 @@ final class JavaDriver {
                     ditto.sync.stop();
                 }
             }
+            case "awaitComplete" -> join(ditto.getSync().whenSubscriptionsComplete());
             case "awaitSynced" -> join(ditto.getSync().whenSyncedToServer(command.number("commit")));
             case "onExpiration" -> onExpiration(ditto, command);
             case "logout" -> ditto.getAuth().logout();

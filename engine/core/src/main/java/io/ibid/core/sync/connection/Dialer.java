@@ -181,6 +181,8 @@ final class Dialer implements Links.Dialler {
         if (remote != null && error == FaultCode.DUPLICATE) {
             resetAfterSuccess();
             if (remaining.stream().anyMatch(other -> other.isWith(remote.peerKey()))) {
+                lastPeer = remote.peerKey();
+                onStatusChanged.run();
                 transitionTo(new Standby(remote.peerKey()));
             } else {
                 backOff(HALF_OPEN_RETRY_MS, false);

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.context;
 
+import io.ibid.core.sync.progress.BackfillCounts;
 import io.ibid.core.env.Env;
 import io.ibid.core.relay.VersionVerifier;
 import io.ibid.core.store.Writer;
@@ -44,6 +45,7 @@ public record SyncHost(
         MisdatedDocuments misdated,
         StoreIdRenewal storeIdRenewal,
         ProgressiveSync progressiveSync,
+        BackfillCounts backfillCounts,
         Predicate<StoreId> isApplying,
         Deliveries deliveries,
         RecentChanges recentChanges,

@@ -44,6 +44,9 @@ final class EvictionReporter {
     /** The FORGET that ends the last page; 0 stands for RESUME. */
     private long pageForget = NO_PAGE;
 
+    /** The last FORGET that has named a part of the backlog; 0 stands for RESUME. */
+    private long backlogForget = NO_PAGE;
+
     /**
      * @param forget the number of the FORGET that reports it, or {@link #UNSENT}
      * @param commit our commit that evicted the document first, or an earlier one
@@ -134,6 +137,7 @@ final class EvictionReporter {
             throw new AssertionError("FORGET " + lastForget + " has preceded RESUME: " + context.session());
         }
         pageForget = backlog.isEmpty() ? NO_PAGE : 0;
+        backlogForget = pageForget;
         return takePage().stream().map(EvictionReporter::documentOf).toList();
     }
 
@@ -172,9 +176,11 @@ final class EvictionReporter {
     }
 
     private void sendPage() {
+        long before = lastForget;
         takePage().forEach(eviction -> add(List.of(documentOf(eviction)), eviction.commit()));
         flush();
         pageForget = lastForget;
+        backlogForget = lastForget > before ? lastForget : backlogForget;
     }
 
     /**
@@ -184,6 +190,11 @@ final class EvictionReporter {
         add(documents, context.head() + 1);
         flush();
         pageForget = documents.isEmpty() ? pageForget : lastForget;
+    }
+
+    /** Returns whether an applied unit has brought back what we had evicted before the session, as far as it is selected. */
+    boolean isBacklogConfirmed() {
+        return backlog.isEmpty() && confirmedForget >= backlogForget;
     }
 
     boolean arePagesConfirmed() {

@@ -105,6 +105,7 @@ public final class Receiver {
     private final BackfillScheduler scheduler;
     private final ReceiveReconciliation reconciliation;
     private final AntiEntropy antiEntropy;
+    private final ReceiveProgress progress;
 
     /** Null unless the sender publishes the sets of our login. */
     private final @Nullable SetsFollower sets;
@@ -122,14 +123,14 @@ public final class Receiver {
             ReceiverRegistry registry,
             SessionContext session,
             RemotePeer remote,
-            SessionKey key,
-            FrameReader in) {
+            SessionKey key, long helloHead, FrameReader in) {
         this.in = in;
         context = new ReceiveContext(host, registry, session, remote, host.progress(remote));
         queries = new LocalSubscriptions(host.config(), host.access().serves(remote));
         tokens = new TokenTracker(context);
         evictions = new EvictionReporter(context);
         retainedCopies = new RetainedCopyReporter(context, evictions);
+        progress = new ReceiveProgress(context, queries, tokens, evictions, helloHead);
         setAside = new IncomingSetAside(context);
         memory = registry.staging().newAllowance();
         lanes = new ReceiveLanes(queries, session.creditBytes(host.config()), this::newStaging);
@@ -429,6 +430,7 @@ public final class Receiver {
         }
         if (ok.lane() != ReceiveLanes.LIVE) {
             scheduler.onOpened(lane);
+            progress.onBackfillOpened(ok, lane, accepted);
         }
         // The next priority's SUBS precedes RECON OPEN, so that its lane opens before this lane ends.
         reschedule();
@@ -459,7 +461,9 @@ public final class Receiver {
             List<Message.Entry> entries = in.supplyPiece(reuse.lane(), reusable.takePiece(reuse.index()));
             stage(lane, new Message.Chunk(reuse.lane(), 0, reuse.readAt(), Message.NO_TAGS, 0, entries));
         } else {
-            lane.reuse(reusable.takeRun(reuse.index()), reuse.readAt());
+            Segment run = reusable.takeRun(reuse.index());
+            progress.onStaged(reuse.lane(), run.run().entries());
+            lane.reuse(run, reuse.readAt());
         }
         progressive.applyNextBatch();
     }
@@ -467,6 +471,7 @@ public final class Receiver {
     private void stage(ReceiveLane lane, Message.Chunk chunk) {
         context.progress().noteSkipped(chunk.entries());
         lane.stage(chunk, tokens.tags());
+        progress.onStaged(chunk.lane(), chunk.entries().size());
     }
 
     /** @param arrivedUpTo our commit up to which the remote peer had received our changes when it sent the CUT */
@@ -643,6 +648,7 @@ public final class Receiver {
      * backfill reports this peer as synced.
      */
     private void onUnitApplied() {
+        progress.onUnitApplied();
         if (scheduler.isActive()
                 && lanes.backfills().stream().allMatch(lane -> lane.priority().isWaiting())) {
             precedence.leave(); // the remaining backfills have not begun, and may wait for another sender
@@ -801,10 +807,9 @@ public final class Receiver {
         return unit.awaitsOtherSenders();
     }
 
-    /** Returns the sender's commit up to which the query is complete, or a negative number. */
+    /** See {@link ReceiveProgress#completeUpTo}. Before RESUME_OK, the token of a restored sender still looks valid. */
     public long completeUpTo(SubscriptionQuery query) {
-        ResumeToken token = tokens.current();
-        return token != null && token.complete().contains(QueryKey.of(query)) ? token.commit() : -1;
+        return phase instanceof Phase.Streaming ? progress.completeUpTo(QueryKey.of(query)) : -1;
     }
 
     /** Returns how many documents arrived in this session after a change that depends on them. */

@@ -444,10 +444,14 @@ final class SendPump {
                 || (context.staging().awaitsCut() && !lanes.hasBackfill());
     }
 
-    /** Returns whether the remote peer waits for a CUT even of an empty unit, to get its first resume token. */
+    /**
+     * Returns whether the remote peer waits for a CUT even of an empty unit: to get its first resume token, or to report
+     * its subscriptions as complete.
+     */
     private boolean isAwaited(long head) {
         LaneSubscriptions live = lanes.live().subscriptions();
-        return unit.lastCut() == 0 && head > 0 && !live.isEmpty();
+        boolean awaitsCompletion = unit.isBehindResume() && !subscriptions.hasWildcard();
+        return ((unit.lastCut() == 0 && head > 0) || awaitsCompletion) && !live.isEmpty();
     }
 
     /**

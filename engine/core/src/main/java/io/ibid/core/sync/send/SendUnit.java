@@ -91,6 +91,9 @@ final class SendUnit {
     /** Our newest commit with changes that did not come from the remote peer itself. */
     private long lastNews;
 
+    /** Our newest commit when RESUME arrived, which is at least that of our HELLO. */
+    private long headAtResume;
+
     private long lastCutAtMs;
 
     /** The sequence number of the live lane's last CHUNK before the last CUT. */
@@ -101,6 +104,7 @@ final class SendUnit {
 
     void start(long commit, long nowMs) {
         head = commit;
+        headAtResume = commit;
         lastNews = commit;
         lastCutAtMs = nowMs;
     }
@@ -222,6 +226,11 @@ final class SendUnit {
 
     long lastCut() {
         return lastCut;
+    }
+
+    /** Returns whether no CUT and no resume token has reached the commit that we had at connection. */
+    boolean isBehindResume() {
+        return lastCut < headAtResume;
     }
 
     long lastCutAtMs() {

@@ -52,10 +52,11 @@ final class Handshake {
     /**
      * What the handshake keeps of the remote peer's HELLO.
      *
+     * @param head the remote peer's newest commit
      * @param clockOffsetMs the wall time in the HELLO minus our monotonic time at its arrival
      * @param clockAheadMs the wall time in the HELLO minus our wall time at its arrival
      */
-    private record RemoteHello(SessionKey key, long clockOffsetMs, long clockAheadMs) {}
+    private record RemoteHello(SessionKey key, long head, long clockOffsetMs, long clockAheadMs) {}
 
     Handshake(SyncHost host, Link link) {
         this.host = host;
@@ -125,6 +126,7 @@ final class Handshake {
         long remoteMs = HybridClock.milliseconds(hello.hlc());
         received = new RemoteHello(
                 link.isDialler() ? new SessionKey(nonce, hello.nonce()) : new SessionKey(hello.nonce(), nonce),
+                hello.head(),
                 remoteMs - clock.monotonicMs(),
                 remoteMs - clock.wallMs());
         if (!hello.databaseId().equals(host.config().databaseId())) {
@@ -204,6 +206,11 @@ final class Handshake {
     /** Requires {@link #validate}. */
     SessionKey sessionKey() {
         return Objects.requireNonNull(received).key;
+    }
+
+    /** Returns the newest commit that the remote peer had when it sent its HELLO. */
+    long remoteHead() {
+        return Objects.requireNonNull(received).head();
     }
 
     /** Returns how far the remote peer's clock, as of its HELLO, is ahead of ours as it is now; 0 before the HELLO. */

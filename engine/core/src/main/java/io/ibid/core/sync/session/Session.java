@@ -470,7 +470,7 @@ public final class Session implements Link.Handler, SessionContext {
         SetsPublisher publisher = gate == null ? null : gate.policy().publisher();
         Directions directions = new Directions(
                 new Sender(host, this, peer, key, out, publisher),
-                new Receiver(host, owner.receivers(), this, peer, key, in),
+                new Receiver(host, owner.receivers(), this, peer, key, handshake.remoteHead(), in),
                 host.progress(peer));
         phase = phase.transitionTo(new Phase.Open(directions), this);
 

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.status;
 
+import io.ibid.core.sync.progress.BackfillCounts.DocumentCount;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.sync.context.SyncHost;
@@ -16,8 +17,10 @@ import java.util.SortedMap;
  * One row of {@code system:sync_subscriptions} at one moment. Immutable.
  *
  * @param isPartial whether a progressive initial sync of the query is still running
+ * @param receivedDocuments of the unfinished backfill
+ * @param fraction the estimated share of that backfill that has arrived
  */
-record SubscriptionStatus(SubscriptionQuery query, Priority priority, List<Source> sources, boolean isPartial) {
+record SubscriptionStatus(SubscriptionQuery query, Priority priority, List<Source> sources, boolean isPartial, long receivedDocuments, double fraction) {
 
     /**
      * A connected remote peer that gets the subscription.
@@ -38,11 +41,21 @@ record SubscriptionStatus(SubscriptionQuery query, Priority priority, List<Sourc
                 sources.add(new Source(key, session.receiver().completeUpTo(query)));
             }
         });
+        DocumentCount count = host.backfillCounts().furthest(queryKey);
         return new SubscriptionStatus(
                 query,
                 Objects.requireNonNull(host.subscriptions().priorityOf(queryKey)),
                 List.copyOf(sources),
-                host.progressiveSync().includes(queryKey));
+                host.progressiveSync().includes(queryKey), count.received(), count.fraction());
+    }
+
+    /** Returns the status of a subscription that the loop has yet to add. */
+    static SubscriptionStatus waiting(SubscriptionQuery query, Priority priority) {
+        return new SubscriptionStatus(query, priority, List.of(), false, 0, 0);
+    }
+
+    boolean isComplete() {
+        return !sources.isEmpty() && !isPartial && sources.stream().allMatch(Source::isComplete);
     }
 
     Value.Struct row() {
@@ -55,13 +68,14 @@ record SubscriptionStatus(SubscriptionQuery query, Priority priority, List<Sourc
                             .put("commit", Value.of(Math.max(source.commit, 0)))
                             .build());
         }
-        boolean isComplete = !isPartial && sources.stream().allMatch(Source::isComplete);
         return Value.Struct.builder()
                 .put("_id", Value.of(query.name()))
                 .put("query", Value.of(query.canonicalText()))
                 .put("args", query.arguments())
                 .put("priority", Value.of(priority.text()))
-                .put("state", Value.of(sources.isEmpty() ? "waiting" : isComplete ? "complete" : "syncing"))
+                .put("state", Value.of(sources.isEmpty() ? "waiting" : isComplete() ? "complete" : "syncing"))
+                .put("progress", Value.of(isComplete() ? 1.0 : fraction))
+                .put("received_documents", Value.of(receivedDocuments))
                 .put("links", links.build())
                 .build();
     }

@@ -72,7 +72,7 @@ final class SubscriptionsCollection implements SystemCollection {
             }
         }
         for (Subscriptions.Registered waiting : unlisted.values()) {
-            rows.add(new SubscriptionStatus(waiting.query(), waiting.priority(), List.of(), false).row());
+            rows.add(SubscriptionStatus.waiting(waiting.query(), waiting.priority()).row());
         }
         return rows;
     }

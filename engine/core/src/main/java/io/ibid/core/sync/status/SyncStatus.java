@@ -258,6 +258,29 @@ public final class SyncStatus {
         }
     }
 
+    /**
+     * Returns whether every registered subscription was complete at the last refresh. A configured address whose dial
+     * has no outcome yet counts as incomplete, since an empty neighbour may well connect sooner than the server. Loop
+     * only.
+     */
+    public boolean areSubscriptionsComplete() {
+        Snapshot current = snapshot;
+        Set<QueryKey> incomplete = new TreeSet<>();
+        host.subscriptions().registered().forEach(registered -> incomplete.add(QueryKey.of(registered.query())));
+        if (incomplete.isEmpty()) {
+            return true;
+        }
+        current.subscriptions().stream()
+                .filter(SubscriptionStatus::isComplete)
+                .forEach(subscription -> incomplete.remove(QueryKey.of(subscription.query())));
+        return incomplete.isEmpty() && current.addresses().stream().allMatch(this::hasOutcome);
+    }
+
+    private boolean hasOutcome(AddressStatus address) {
+        PeerKey peer = address.peer();
+        return address.failure() != null || (peer != null && open.containsKey(peer));
+    }
+
     public UndeliveredWork undelivered() {
         return undelivered;
     }
