@@ -76,12 +76,6 @@ public final class Guarantees {
     private final BitSet subscribedEarly = new BitSet();
     private final TreeSet<SimulatedQuery> overtaken = new TreeSet<>();
 
-    /** The peers that have started under a new store id, until a sender completes their initial subscriptions again. */
-    private final BitSet backfillingAgain = new BitSet();
-
-    /** Those of {@link #backfillingAgain} that have added a subscription, which may overtake the backfill. */
-    private final BitSet subscribedWhileBackfillingAgain = new BitSet();
-
     /** By peer: the priority of each query. Empty in a run without priorities. */
     private final Map<Integer, Function<SimulatedQuery, Priority>> priorities = new TreeMap<>();
 
@@ -127,9 +121,6 @@ public final class Guarantees {
         if (!settled.get(peer)) {
             subscribedEarly.set(peer);
         }
-        if (backfillingAgain.get(peer)) {
-            subscribedWhileBackfillingAgain.set(peer);
-        }
     }
 
     /** Records the priority that the peer gives each query. */
@@ -168,8 +159,6 @@ public final class Guarantees {
         everCompleteFrom(peer, sender).addAll(complete);
         if (complete.containsAll(always.get(peer))) {
             settled.set(peer);
-            backfillingAgain.clear(peer);
-            subscribedWhileBackfillingAgain.clear(peer);
         } else if (subscribedEarly.get(peer)) {
             always.get(peer).stream()
                     .filter(query -> !complete.contains(query) && !inPart.contains(query))
@@ -256,11 +245,6 @@ public final class Guarantees {
     public void restored(int peer) {
         settled.clear(peer);
         everComplete.remove(peer);
-    }
-
-    /** Records that the peer's store has a new id, and has dropped its resume tokens with the former one. */
-    void startedWithNewId(int peer) {
-        backfillingAgain.set(peer);
     }
 
     void rolledBack(int peer, DocumentKey key) {
@@ -437,9 +421,8 @@ public final class Guarantees {
         return !locked.contains(key) && !outlived.contains(key);
     }
 
-    private boolean isOvertaken(int peer, DocumentKey key) {
-        return subscribedWhileBackfillingAgain.get(peer)
-                || overtaken.stream().anyMatch(query -> query.collection().equals(key.collection()));
+    private boolean isOvertaken(DocumentKey key) {
+        return overtaken.stream().anyMatch(query -> query.collection().equals(key.collection()));
     }
 
     /**
@@ -449,7 +432,7 @@ public final class Guarantees {
     boolean isInOrder(int peer, DocumentKey key) {
         return isUnhindered(key)
                 && isIn(always.get(peer), key)
-                && !isOvertaken(peer, key)
+                && !isOvertaken(key)
                 && always.get(peer).stream().anyMatch(query -> query.covers(key) && isHeldToOrder(peer, query))
                 && (population.isShrinking() ? isPassedOn(key) : isWantedByAll(key));
     }
@@ -476,7 +459,7 @@ public final class Guarantees {
                 && isUnhindered(key)
                 && always.get(peer).stream().anyMatch(query -> query.selects(record) && isComplete.test(peer, query))
                 && isPassedOn(key)
-                && !isOvertaken(peer, key)
+                && !isOvertaken(key)
                 && isKnownToSender(peer, record);
     }
 

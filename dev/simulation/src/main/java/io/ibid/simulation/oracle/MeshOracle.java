@@ -41,9 +41,6 @@ public final class MeshOracle {
     private final Oracle oracle;
     private final List<SimulatedPeer> peers;
 
-    /** By peer: the id that its store had at its last start. */
-    private final Map<Integer, StoreId> startedAs = new TreeMap<>();
-
     public MeshOracle(Conditions conditions, Oracle oracle, List<SimulatedPeer> peers) {
         this.conditions = conditions;
         this.oracle = oracle;
@@ -83,10 +80,6 @@ public final class MeshOracle {
     /** Records that the peer has opened its store. */
     public void started(int peer, Published state) {
         oracle.opened(peer, state.storeId());
-        StoreId before = startedAs.put(peer, state.storeId());
-        if (before != null && !before.equals(state.storeId())) {
-            oracle.guarantees().startedWithNewId(peer);
-        }
         oracle.stores().forEach(sender -> backfilled(peer, state, sender));
     }
 

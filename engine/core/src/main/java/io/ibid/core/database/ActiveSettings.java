@@ -13,7 +13,6 @@ import io.ibid.core.settings.Parameters;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.sync.SyncEngine;
-import io.ibid.core.sync.progress.InitialSync;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -103,7 +102,7 @@ final class ActiveSettings {
         }
         sync.tombstones().setConfiguredHours(DatabaseConfig.tombstoneHours(values));
         sync.tombstones().setResurrects(values.get(Catalogue.STALE_PEER_POLICY).equals("RESURRECT"));
-        sync.setInitialSync(InitialSync.of(values));
+        sync.setProgressive(values.get(Catalogue.INITIAL_SYNC).equals("PROGRESSIVE"));
         sync.setBackground(values.isInBackground());
         revocations.setEnforced(values.get(Catalogue.PEER_CERTIFICATE_REVOCATION_CHECK_ENABLED));
         presence.setMultihop(values.get(Catalogue.PRESENCE_USE_MULTIHOP));

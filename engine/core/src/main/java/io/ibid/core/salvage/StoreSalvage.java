@@ -1,5 +1,6 @@
 package io.ibid.core.salvage;
 
+import io.ibid.core.sync.progress.BackfillHistory;
 import io.ibid.core.attachment.store.BlobSalvage;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Clock;
@@ -144,6 +145,9 @@ public final class StoreSalvage {
         new BlobSalvage(tables, surroundings.blobs, mode == Mode.THOROUGH).run();
         rebuild.dropWhatCheckRefuses();
         tables.endStep();
+        if (tables.mayHaveLost(Keys.LOCAL_STATE)) {
+            BackfillHistory.afterLoss().writeTo(tables.batch(), head);
+        }
         if (mayHaveLostWork(tables)) {
             LostRange lost = new LostRange(LostCommits.Reason.DAMAGED, delivery.deliveredUpTo(), head, null);
             LostCommits.addition(tables.snapshot(), List.of(lost)).writeTo(tables.batch(), head);

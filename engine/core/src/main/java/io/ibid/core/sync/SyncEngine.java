@@ -37,7 +37,6 @@ import io.ibid.core.sync.peer.OwnSets;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.TombstoneTtl;
 import io.ibid.core.sync.progress.Deliveries;
-import io.ibid.core.sync.progress.InitialSync;
 import io.ibid.core.sync.progress.MisdatedDocuments;
 import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.progress.PeerRegistry;
@@ -103,8 +102,9 @@ public final class SyncEngine {
         RoutingFields routing = new RoutingFields();
         try (Published opened = published.get()) {
 
+            receivers.history().load(opened.image().snapshot());
             receivers.load(opened.tokens());
-            receivers.loadSavedTransfers();
+            receivers.loadSavedTransfers(opened);
             PeerRegistry peers = new PeerRegistry(env, published, opened, writer, tokens, this::onStatusChanged);
             Deliveries deliveries = new Deliveries(config.isServer(), env.clock(), writer, opened, peers.setAside());
             this.host = new SyncHost(
@@ -308,8 +308,8 @@ public final class SyncEngine {
     }
 
     /** Sets whether later initial syncs become visible progressively. */
-    public void setInitialSync(InitialSync mode) {
-        receivers.setInitialSync(mode);
+    public void setProgressive(boolean isProgressive) {
+        receivers.setProgressive(isProgressive);
     }
 
     /** Sets the power profile. In the background profile, idle links are probed rarely and together. */
@@ -336,6 +336,9 @@ public final class SyncEngine {
 
     /** Admits sessions again. The store may have a new id, and may have lost changes that remote peers have sent. */
     public void resumeAfterSalvage() {
+        try (Published salvaged = host.published()) {
+            receivers.history().reload(salvaged.image().snapshot());
+        }
         sessions.resume(Pause.SALVAGE);
         onStoreIdRenewed();
         sessions.onNetworkChanged(); // the dialers have backed off meanwhile
@@ -376,7 +379,6 @@ public final class SyncEngine {
             host.deliveries().expectRemotePeer();
         }
         warnOfUnreadableSubscriptions();
-        receivers.retainOnceComplete(host.subscriptions()::contains);
         host.backfillCounts().removeIf(query -> !host.subscriptions().contains(query));
         sessions.all().forEach(Session::onSubscriptionsChanged);
         interestListener.run();

@@ -69,7 +69,7 @@ public final class Dialling {
         logins.setDialled(addresses);
         for (String address : added) {
             if (ServerAddress.isUrl(address)) {
-                database.sync().deliveries().expectServer();
+                database.sync().deliveries().expectServerAt(address);
             }
             database.sync().connect(address);
         }

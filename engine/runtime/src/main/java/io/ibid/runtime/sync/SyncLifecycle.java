@@ -1,5 +1,6 @@
 package io.ibid.runtime.sync;
 
+import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
@@ -179,10 +180,12 @@ public final class SyncLifecycle {
         applyRetryInterval();
         logins.setRoutingHint(config.routingHint());
         // From now on EVICT retains unsynced changes, even before sync starts.
-        if (!config.connect().websocketUrls().isEmpty()) {
-            database.sync().deliveries().expectServer();
-        } else if (!config.connect().tcpServers().isEmpty() || config.tcp() != null) {
-            database.sync().deliveries().expectRemotePeer();
+        Deliveries deliveries = database.sync().deliveries();
+        // An invalid URL is reported when it is dialled, and counts as a server that is never reached.
+        Addresses.ofServers(null, config.connect().websocketUrls(), further -> {}, invalid -> deliveries.expectServer())
+                .forEach(deliveries::expectServerAt);
+        if (!config.connect().tcpServers().isEmpty() || config.tcp() != null) {
+            deliveries.expectRemotePeer();
         }
         if (isClosed || !isActive()) {
             if (hasNewAddresses) { // the failure of the last start stays until its cause may be gone

@@ -1,5 +1,6 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.change.Change;
@@ -176,7 +177,7 @@ public final class Reaper {
 
     private byte @Nullable [] reportedEvictions(Head head, byte[] from, Epochs epochs, List<DocumentKey> evictions) {
         Image image = head.image();
-        long reported = Long.MAX_VALUE;
+        long reported = SavedSegment.LaneRow.leastOwnCommit(image.snapshot());
         for (Token token : image.tokens().values()) {
             reported = Math.min(reported, reportedUpTo.applyAsLong(token));
         }

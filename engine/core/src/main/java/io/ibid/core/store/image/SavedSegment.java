@@ -1,5 +1,8 @@
 package io.ibid.core.store.image;
 
+import io.ibid.core.store.record.Corruption;
+import io.ibid.core.storage.Cursor;
+import org.jspecify.annotations.Nullable;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.StoreId;
@@ -13,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The row that describes received changes which a device has not applied yet, and keeps across a restart. Each of their
+ * The row that describes received changes which a peer has not applied yet, and keeps across a restart. Each of their
  * blocks has a row of its own.
  *
  * @param isPartialEntry whether the segment's one block is the beginning of an entry
@@ -24,6 +27,44 @@ public record SavedSegment(
         long id, StoreId sender, byte[] peerKey, boolean isPartialEntry, int blocks, long bytes, long baseline) {
     /** The block number under which the baseline is stored. */
     private static final int BASELINE_ROW = -1;
+
+    private static final int LANE_ROW = -2;
+
+    /**
+     * The optional row of a segment from which a backfill resumes.
+     *
+     * @param ownCommit the evictions after this commit stay recorded, since they void the row
+     * @param lane opaque to the store
+     */
+    public record LaneRow(long ownCommit, byte[] lane) {
+        /** @throws MalformedException if the row is invalid */
+        public static @Nullable LaneRow of(Snapshot snapshot, long segment) {
+            byte[] row = snapshot.get(Keys.savedBlock(segment, LANE_ROW));
+            if (row == null) {
+                return null;
+            }
+            ByteReader in = afterCommit(row);
+            return new LaneRow(in.varint(), in.bytes(in.remaining()));
+        }
+
+        /** Returns the least {@link #ownCommit} of all rows; {@code Long.MAX_VALUE} if there is none. */
+        public static long leastOwnCommit(Snapshot snapshot) {
+            long least = Long.MAX_VALUE;
+            try (Cursor segments = snapshot.scan(Keys.savedSegments(), Keys.after(Keys.savedSegments()), false)) {
+                while (segments.next()) {
+                    LaneRow row = Corruption.read(segments.key(), () -> of(snapshot, idOf(segments.key())));
+                    least = row == null ? least : Math.min(least, row.ownCommit);
+                }
+            }
+            return least;
+        }
+
+        public SidePut put(long segment) {
+            return new SidePut(
+                    Keys.savedBlock(segment, LANE_ROW),
+                    new ByteWriter().varint(ownCommit).bytes(lane).toByteArray());
+        }
+    }
 
     /** @throws MalformedException if the row is invalid */
     public static SavedSegment read(byte[] key, byte[] value) {
@@ -95,7 +136,7 @@ public record SavedSegment(
     public static List<SidePut> removals(long id, int blocks) {
         return Stream.concat(
                         Stream.of(Keys.savedSegment(id)),
-                        IntStream.range(BASELINE_ROW, blocks).mapToObj(number -> Keys.savedBlock(id, number)))
+                        IntStream.range(LANE_ROW, blocks).mapToObj(number -> Keys.savedBlock(id, number)))
                 .map(key -> new SidePut(key, null))
                 .toList();
     }

@@ -60,9 +60,9 @@ public final class Stubs {
         return removed;
     }
 
-    /** Whether the store has a resume token or an acknowledgement of any remote peer. */
+    /** Whether the store has a resume token, an acknowledgement or saved changes of any remote peer. */
     public static boolean hasRemotePeers(Snapshot snapshot) {
-        return hasEntries(snapshot, new byte[] {Keys.TOKENS}) || hasEntries(snapshot, Keys.acknowledgements());
+        return hasEntries(snapshot, new byte[] {Keys.TOKENS}) || hasEntries(snapshot, Keys.acknowledgements()) || hasEntries(snapshot, Keys.savedSegments());
     }
 
     private static boolean hasEntries(Snapshot snapshot, byte[] prefix) {

@@ -333,13 +333,16 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
             pauses.first().end(session);
             return;
         }
+        Dialer dialer = dialerOf(session);
+        if (dialer != null) {
+            host.deliveries().onAnswered(dialer.address(), remote);
+        }
         admission.check(session, remote, remoteNonce, with(remote.peerKey()), this::all);
         if (session.isEnded()) {
             return;
         }
         disconnectLog.reset(session);
         rejections.onAdmitted(session.link().remoteAddress(), remote.peerKey());
-        Dialer dialer = dialerOf(session);
         if (dialer != null) {
             dialer.onHello(remote.peerKey());
         }

@@ -24,8 +24,7 @@ public final class BackfillCounts {
         private long received;
 
         /** @param expected the sender's estimate, which includes the documents that a condition rejects */
-        public DocumentCount(long received, long expected) {
-            this.received = received;
+        public DocumentCount(long expected) {
             this.expected = expected;
         }
 
@@ -35,10 +34,6 @@ public final class BackfillCounts {
 
         public long received() {
             return received;
-        }
-
-        public long expected() {
-            return expected;
         }
 
         /** Returns the share that has arrived, in whole percent and below 1. */
@@ -65,7 +60,7 @@ public final class BackfillCounts {
     public DocumentCount furthest(QueryKey query) {
         SortedMap<PeerKey, DocumentCount> bySender = byQuery.get(query);
         return bySender == null
-                ? new DocumentCount(0, 0)
+                ? new DocumentCount(0)
                 : bySender.values().stream()
                         .max(Comparator.comparingLong(DocumentCount::received))
                         .orElseThrow();

@@ -106,6 +106,9 @@ public final class Deliveries implements DeliveryStatus {
     /** Only ever moves to a later constant. */
     private final AtomicReference<Destination> destination = new AtomicReference<>(Destination.NONE);
 
+    /** The URLs that this store dials, each with whether it counts as a server. It does until a small peer answers. */
+    private final Map<String, Boolean> isServerByUrl = new ConcurrentSkipListMap<>();
+
     /** Where this store's changes are expected to go. Each constant includes the earlier ones. */
     private enum Destination {
         NONE,
@@ -180,6 +183,17 @@ public final class Deliveries implements DeliveryStatus {
         expect(Destination.SERVER);
     }
 
+    /** Notes that this store dials a URL, which counts as a server unless a small peer has answered there. Any thread. */
+    public void expectServerAt(String url) {
+        isServerByUrl.putIfAbsent(url, true);
+        expectRemotePeer();
+    }
+
+    /** Called when a remote peer has answered at a dialled address. A server that cannot prove its role still counts. */
+    public void onAnswered(String address, RemotePeer remote) {
+        isServerByUrl.replace(address, remote.isServer() || remote.claimsServer());
+    }
+
     /** Stores that the app has a server, for {@link #ofClosedDevice}. If that fails, the next opening tries again. */
     public void rememberServer(Snapshot snapshot) {
         if (LocalStateTable.get(snapshot, NAMESPACE, HAS_SERVER) == null) {
@@ -221,7 +235,8 @@ public final class Deliveries implements DeliveryStatus {
     }
 
     private boolean expects(Destination least) {
-        return least.compareTo(Objects.requireNonNull(destination.get())) <= 0;
+        return least.compareTo(Objects.requireNonNull(destination.get())) <= 0
+ || (least == Destination.SERVER && isServerByUrl.containsValue(true));
     }
 
     /** Returns whether the remote peer's acknowledgements can make a change delivered. */

@@ -61,13 +61,11 @@ public final class ProgressiveSync {
         this.onEnd = onEnd;
     }
 
-    /** At startup: continues the progressive sync that a stored resume token records, if any. */
-    public void restore(StoreId from, ResumeToken token) {
-        if (token.partial() != null) {
-            queries.addAll(token.partial().queries());
-            receiveFrom(from);
-            onDisconnected(from);
-        }
+    /** At startup: continues the progressive sync of these queries, which the store records. */
+    public void restore(StoreId from, Collection<QueryKey> partlyVisible) {
+        queries.addAll(partlyVisible);
+        receiveFrom(from);
+        onDisconnected(from);
     }
 
     /** Returns whether no other sender's backfill is progressive. */

@@ -48,13 +48,38 @@ public record ResumeToken(
     public static final long TAG_OUT_OF_SCOPE = 1;
 
     /**
-     * A backfill of which a part is already applied.
+     * A backfill of which a part is already applied or saved.
      *
      * @param checkpoint where it resumes after an interruption; null if it must start again
      * @param tags the sender's filter at that point
      */
     public record Partial(
             SortedSet<QueryKey> queries, Message.@Nullable Checkpoint checkpoint, SortedMap<String, Long> tags) {
+        public void write(ByteWriter out) {
+            out.varint(queries.size());
+            queries.forEach(key -> ResumeToken.write(out, key));
+            out.varint(tags.size());
+            tags.forEach((collection, tag) -> out.text(collection).fixed64(tag));
+            DocumentKey document = checkpoint == null ? null : checkpoint.document();
+            if (checkpoint == null || document == null) {
+                out.u8(0);
+                return;
+            }
+            out.u8(1)
+                    .varint(storedCommit(checkpoint))
+                    .text(document.collection())
+                    .blob(document.id().bytes())
+                    .varint(checkpoint.readAt())
+                    .fixed32(checkpoint.chain());
+        }
+
+        /** @throws MalformedException if {@link #write} has not written the bytes */
+        public static Partial read(ByteReader in) {
+            SortedSet<QueryKey> queries = readKeys(in);
+            SortedMap<String, Long> tags = readTags(in);
+            return new Partial(queries, in.u8() == 1 ? readCheckpoint(in) : null, tags);
+        }
+
         private @Nullable Partial restrictedTo(SortedSet<QueryKey> wanted) {
             SortedSet<QueryKey> left = new TreeSet<>(queries);
             left.retainAll(wanted);
@@ -122,22 +147,8 @@ public record ResumeToken(
         if (partial == null) {
             return out.u8(0).toByteArray();
         }
-        out.u8(1).varint(partial.queries().size());
-        partial.queries().forEach(key -> write(out, key));
-        out.varint(partial.tags().size());
-        partial.tags().forEach((collection, tag) -> out.text(collection).fixed64(tag));
-        Message.Checkpoint checkpoint = partial.checkpoint();
-        DocumentKey document = checkpoint == null ? null : checkpoint.document();
-        if (checkpoint == null || document == null) {
-            return out.u8(0).toByteArray();
-        }
-        return out.u8(1)
-                .varint(storedCommit(checkpoint))
-                .text(document.collection())
-                .blob(document.id().bytes())
-                .varint(checkpoint.readAt())
-                .fixed32(checkpoint.chain())
-                .toByteArray();
+        partial.write(out.u8(1));
+        return out.toByteArray();
     }
 
     /**
@@ -181,15 +192,9 @@ public record ResumeToken(
             parked.put(key, new ParkedPosition(in.varint(), in.fixed32(), in.fixed64(), in.varint()));
         }
         long comparedMs = format > FORMAT_WITHOUT_COMPARED ? in.varint() : 0;
-        Partial partial = format > FORMAT_WITHOUT_PARTIAL && in.u8() == 1 ? readPartial(in) : null;
+        Partial partial = format > FORMAT_WITHOUT_PARTIAL && in.u8() == 1 ? Partial.read(in) : null;
         in.expectEnd();
         return new ResumeToken(commit, chain, unreported, complete, tags, parked, comparedMs, partial);
-    }
-
-    private static Partial readPartial(ByteReader in) {
-        SortedSet<QueryKey> queries = readKeys(in);
-        SortedMap<String, Long> tags = readTags(in);
-        return new Partial(queries, in.u8() == 1 ? readCheckpoint(in) : null, tags);
     }
 
     private static DocumentKey readDocument(ByteReader in) {

@@ -23,9 +23,6 @@ public final class TokenCache {
 
     /** For each query, the number of tokens in which it is complete. */
     private final NavigableMap<QueryKey, Integer> completions = new TreeMap<>();
-    /** The queries that were complete in a token that is gone. The application still relies on their order. */
-    private final SortedSet<QueryKey> onceComplete = new TreeSet<>();
-
     /** @param complete the queries that count as completed by this sender; none once its token is invalid */
     private record Entry(ResumeToken token, SortedSet<QueryKey> complete) {}
 
@@ -66,22 +63,15 @@ public final class TokenCache {
         }
         for (QueryKey query : entry.complete) {
             Integer tokens = completions.merge(query, change, (sum, added) -> sum + added == 0 ? null : sum + added);
-            if (tokens == null) {
-                onceComplete.add(query);
-            } else if (tokens < 0) {
+            if (tokens != null && tokens < 0) {
                 throw new AssertionError("no cached token has completed the query " + query);
             }
         }
     }
 
-    /** Returns whether some sender has completed the query, even if its token is no longer valid. */
-    public boolean wasComplete(QueryKey query) {
-        return completions.containsKey(query) || onceComplete.contains(query);
-    }
-
-    /** Keeps only the subscribed queries among those that were once complete. */
-    public void retainOnceComplete(Predicate<QueryKey> isSubscribed) {
-        onceComplete.removeIf(isSubscribed.negate());
+    /** Returns whether a valid token has completed the query. */
+    public boolean isComplete(QueryKey query) {
+        return completions.containsKey(query);
     }
 
     /** Returns the queries that some sender has completed. */
@@ -95,7 +85,6 @@ public final class TokenCache {
 
     public void clear() {
         byStore.clear();
-        onceComplete.addAll(completions.keySet());
         completions.clear();
     }
 }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>{@link Receiver#close} turns each lane that has a checkpoint into an {@link InterruptedLane}. Its changes stay
- *       staged and invisible, and {@link InterruptedTransfers} keeps it for a day. Its checkpoint does not survive a
- *       restart, except that of a progressive backfill, which is in the resume token.
+ *       staged and invisible, and {@link InterruptedTransfers} keeps it for a day. A backfill's checkpoint survives
+ *       a restart in a {@link SavedBackfill}, or in the resume token if the backfill is progressive.
  *   <li>The next session {@linkplain #select selects} the lanes that can resume, and names their checkpoints in RESUME.
  *   <li>The sender's RESUME_OK {@linkplain #takeAccepted accepts} an offer, and the lane
  *       {@linkplain ReceiveLane#resume takes over} the staged changes. Or the sender starts the lane again.

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * What an ended session leaves to the next one with the same sender.
  *
  * @param peer the remote peer that has claimed the sender's store id
- * @param grant the rights under which the sender has picked the changes; null after a restart
+ * @param grant the rights under which the sender has picked the changes; null after a restart without a lane
  * @param lanes the lanes that can resume from a checkpoint
  * @param reusable all staged changes, those of the lanes included, for {@link ReusableSegments}
  */

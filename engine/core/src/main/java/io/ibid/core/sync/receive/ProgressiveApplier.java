@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.SortedSet;
 
 /**
- * Progressive initial sync: commits a large backfill in batches as it arrives, so that its documents are visible before
+ * Progressive initial sync: commits a backfill in batches as it arrives, so that its documents are visible before
  * its CUT. Only the CUT restores causal order and completes the queries. Three rules keep the batches from weakening a
  * query that is complete:
  *
@@ -70,7 +70,7 @@ final class ProgressiveApplier {
     boolean isAllowedFor(Message.ResumeOk ok) {
         return ok.lane() != ReceiveLanes.LIVE
                 && isFromServerToDevice()
-                && context.registry().initialSync().isProgressiveFor(ok.bytes());
+                && context.registry().isProgressive();
     }
 
     private boolean isFromServerToDevice() {

@@ -1,5 +1,7 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.sync.progress.ResumeToken;
+import io.ibid.core.sync.progress.BackfillHistory.HistoryUpdate;
 import io.ibid.core.env.Env;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Decided;
@@ -199,5 +201,10 @@ record ReceiveContext(
         Optional<T> result() {
             return Optional.ofNullable(result);
         }
+    }
+
+    /** Returns the facts about backfills that must be stored together with this token of the sender. */
+    HistoryUpdate historyUpdate(ResumeToken token) {
+        return registry.history().updateFor(sender(), token, host.subscriptions()::contains);
     }
 }

@@ -211,6 +211,16 @@ final class ReceiveLane {
         return phase == Phase.PROGRESSIVE && needed.isEmpty();
     }
 
+    /** Returns whether the lane keeps its changes until the CUT, so that no batch of it is in the store. */
+    boolean isStaging() {
+        return phase == Phase.STAGING;
+    }
+
+    /** Returns whether an earlier session has asked for documents that a resumed lane must name again. */
+    boolean hasNeededDocuments() {
+        return !needed.isEmpty();
+    }
+
     /** Returns the progress that the resume token records once all segments up to this one are committed. */
     ResumeToken.Partial progressAfter(Segment last, SortedSet<QueryKey> keys) {
         return new ResumeToken.Partial(keys, noResume == null && !isRewound ? last.checkpoint() : null, tags);

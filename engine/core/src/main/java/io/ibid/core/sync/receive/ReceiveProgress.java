@@ -51,15 +51,9 @@ final class ReceiveProgress {
             return;
         }
         DocumentCount earlier = resumed == null ? null : counts.of(context.remote().peerKey(), keys.first());
-        DocumentCount count = earlier == null ? new DocumentCount(0, ok.documents()) : earlier;
+        DocumentCount count = earlier == null ? new DocumentCount(ok.documents()) : earlier;
         counts.put(context.remote().peerKey(), keys, count);
         byLane.put(ok.lane(), count);
-    }
-
-    /** Returns the count of the lane's backfill; null if no subscription of the application is on it. */
-    @Nullable
-    DocumentCount countOf(int lane) {
-        return byLane.get(lane);
     }
 
     void onStaged(int lane, int documents) {

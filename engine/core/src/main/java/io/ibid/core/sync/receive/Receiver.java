@@ -139,7 +139,7 @@ public final class Receiver {
         writer = new UnitWriter(context, evictions, setAside, new EvictedCopyFilter(context, evictions, tokens));
         prebuilder = new Prebuilder(context, lanes, this::applyStaged);
         unit = new UnitApplier(context, lanes, queries, evictions, tokens, writer, prebuilder);
-        saver = new StagingSaver(context, unit, this::shareStaged);
+        saver = new StagingSaver(context, lanes, queries, unit, this::shareStaged, this::mustReconcileAgain);
         held = new HeldResponder(context, lanes, queries, reusable);
         progressive = new ProgressiveApplier(context, lanes, queries, tokens, writer, unit, held, prebuilder);
         flowControl = new FlowControl(context, lanes, unit, reusable);
@@ -165,9 +165,7 @@ public final class Receiver {
     public void start() {
 
         context.registry().sessionStarted(context.sender(), context.session());
-        if (saver.isEnabled()) {
             context.registry().interrupted().discardFormerStores(context.remote());
-        }
         if (sets == null) {
             load();
         } else {
@@ -431,6 +429,7 @@ public final class Receiver {
         if (ok.lane() != ReceiveLanes.LIVE) {
             scheduler.onOpened(lane);
             progress.onBackfillOpened(ok, lane, accepted);
+            saver.onBackfillOpened(ok.bytes());
         }
         // The next priority's SUBS precedes RECON OPEN, so that its lane opens before this lane ends.
         reschedule();
@@ -623,6 +622,7 @@ public final class Receiver {
     private void onFlushed() {
         flowControl.grantCredit();
         applyStaged();
+        saver.saveBackfills();
         held.scanIfReady();
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.sync.progress.BackfillHistory;
 import io.ibid.core.auth.SetMembers;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.PeerKey;
@@ -16,7 +17,6 @@ import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.progress.EvictionPosition;
-import io.ibid.core.sync.progress.InitialSync;
 import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.progress.TokenCache;
@@ -43,6 +43,7 @@ public final class ReceiverRegistry {
     private final StagingStorage staging;
     private final InterruptedTransfers interrupted;
     private final ProgressiveSync progressiveSync;
+    private final BackfillHistory history;
     private final LazyPush.Group lazyPushGroup = new LazyPush.Group();
     private final BackfillPrecedence.Group backfillGroup = new BackfillPrecedence.Group();
 
@@ -58,7 +59,7 @@ public final class ReceiverRegistry {
     /** Null on a device, and on a server until its first eviction or returning device. */
     private @Nullable RecentEvictions recentEvictions;
 
-    private InitialSync initialSync = new InitialSync(InitialSync.Mode.AUTO, Long.MAX_VALUE);
+    private boolean isProgressive;
 
     private boolean hasInterruptedBuild;
 
@@ -69,6 +70,7 @@ public final class ReceiverRegistry {
             Env env, SyncConfig config, Writer writer, TokenCache tokens, ProgressiveSync progressiveSync) {
         this.tokens = tokens;
         this.progressiveSync = progressiveSync;
+        this.history = new BackfillHistory(progressiveSync);
         this.staging = new StagingStorage(env, config, writer);
         this.interrupted = new InterruptedTransfers(env.timers());
     }
@@ -79,7 +81,9 @@ public final class ReceiverRegistry {
             try {
                 ResumeToken token = ResumeToken.decode(bytes.bytes());
                 tokens.put(sender, token);
-                progressiveSync.restore(sender, token);
+                if (token.partial() != null) {
+progressiveSync.restore(sender, token.partial().queries());
+}
             } catch (MalformedException unreadable) {
                 // The next session with this sender logs it, and starts from the beginning.
             }
@@ -87,21 +91,8 @@ public final class ReceiverRegistry {
     }
 
     /** At startup: keeps what {@link StagingSaver} has stored as interrupted transfers. */
-    public void loadSavedTransfers() {
-        SortedMap<StoreId, InterruptedTransfer> transfers = new TreeMap<>();
-        for (SavedSegment saved : staging.loadSaved()) {
-            PeerKey peer = PeerKey.of(saved.peerKey());
-            InterruptedTransfer transfer = transfers.computeIfAbsent(
-                    saved.sender(), sender -> new InterruptedTransfer(peer, null, List.of(), new ArrayList<>()));
-            Segment segment = new Segment(new Blocks(staging, saved), saved.isPartialEntry());
-            segment.sealSaved(saved.baseline());
-            if (transfer.peer().equals(peer)) {
-                transfer.reusable().add(segment);
-            } else {
-                segment.discard();
-            }
-        }
-        transfers.forEach(interrupted::keep);
+    public void loadSavedTransfers(Published opened) {
+        SavedTransfers.load(staging, opened).forEach(interrupted::keep);
     }
 
     // ---- sessions
@@ -281,12 +272,11 @@ public final class ReceiverRegistry {
     }
 
     boolean wasComplete(QueryKey query) {
-        return tokens.wasComplete(query);
+        return tokens.isComplete(query) || history.wasComplete(query);
     }
 
-    /** See {@link TokenCache#retainOnceComplete}. */
-    public void retainOnceComplete(Predicate<QueryKey> isSubscribed) {
-        tokens.retainOnceComplete(isSubscribed);
+    public BackfillHistory history() {
+        return history;
     }
 
     /** Returns the complete queries without those that a progressive backfill has taken out of causal order. */
@@ -296,13 +286,13 @@ public final class ReceiverRegistry {
         return complete;
     }
 
-    /** Sets the mode of the backfills that start from now on. */
-    public void setInitialSync(InitialSync setting) {
-        initialSync = setting;
+    /** Sets whether the backfills that start from now on may become visible in batches. */
+    public void setProgressive(boolean isProgressive) {
+        this.isProgressive = isProgressive;
     }
 
-    InitialSync initialSync() {
-        return initialSync;
+    boolean isProgressive() {
+        return isProgressive;
     }
 
     ProgressiveSync progressiveSync() {

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.sync.progress.BackfillHistory.HistoryUpdate;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.removal.SelfGrantReview;
 import io.ibid.core.store.change.Change;
@@ -37,6 +38,7 @@ final class StagedUnit implements IncomingUnit {
     private final Set<DocumentKey> unconfirmedEvictions;
     private final EvictedCopyFilter.Pass copies;
     private final ResumeToken token;
+    private final HistoryUpdate history;
     private final long report;
     private final @Nullable UnitPrebuild prebuild;
     private final @Nullable SelfGrantReview review;
@@ -61,6 +63,7 @@ final class StagedUnit implements IncomingUnit {
             Set<DocumentKey> unconfirmedEvictions,
             EvictedCopyFilter.Pass copies,
             ResumeToken token,
+            HistoryUpdate history,
             long report,
             @Nullable UnitPrebuild prebuild,
             @Nullable SelfGrantReview review) {
@@ -76,6 +79,7 @@ final class StagedUnit implements IncomingUnit {
         this.unconfirmedEvictions = unconfirmedEvictions;
         this.copies = copies;
         this.token = token;
+        this.history = history;
         this.report = report;
     }
 
@@ -109,6 +113,10 @@ final class StagedUnit implements IncomingUnit {
         return copies.trySkip(key, evicted);
     }
 
+    HistoryUpdate history() {
+        return history;
+    }
+
     EvictedCopyFilter.Pass copies() {
         return copies;
     }
@@ -121,8 +129,12 @@ final class StagedUnit implements IncomingUnit {
     /** Called after the decision has scanned the unit, so the refusals are known. */
     @Override
     public List<SidePut> sidePuts() {
-        SidePut put = SidePut.token(sender(), token().encode());
-        return refusals.needsReport() ? List.of(put, IncomingSetAside.reportPut(remote, report)) : List.of(put);
+        List<SidePut> puts = new ArrayList<>(history.puts());
+        puts.add(SidePut.token(sender(), token().encode()));
+        if (refusals.needsReport()) {
+            puts.add(IncomingSetAside.reportPut(remote, report));
+        }
+        return puts;
     }
 
     @Override

@@ -21,6 +21,9 @@ final class Staging {
      */
     private static final int SEGMENTS_PER_SIZE = 128;
 
+    /** A segment is saved in one write, which holds it in memory. */
+    private static final long SEGMENT_BYTES_MAX = 4 << 20;
+
     /** Credit does not count what bases add to entries, so this bounds the memory of those that wait for the disk. */
     private static final long UNWRITTEN_BASE_BYTES_MAX = 128 << 20;
 
@@ -125,7 +128,7 @@ final class Staging {
 
     private void addBlock(List<Message.Entry> entries) {
         byte[] block = memory.storage().encoder().encode(entries);
-        long segmentBytes = Math.max(SyncThreshold.SEGMENT_BYTES.value(), sealedBytes / SEGMENTS_PER_SIZE);
+        long segmentBytes = Math.max(SyncThreshold.SEGMENT_BYTES.value(), Math.min(SEGMENT_BYTES_MAX, sealedBytes / SEGMENTS_PER_SIZE));
         if (open != null && SyncThreshold.SEGMENT_BYTES.observe(open.bytes() + block.length > segmentBytes)) {
             sealOpen();
         }

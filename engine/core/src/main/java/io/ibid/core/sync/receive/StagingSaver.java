@@ -1,5 +1,11 @@
 package io.ibid.core.sync.receive;
 
+import java.util.Collections;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.progress.ResumeToken;
+import io.ibid.core.store.read.Published;
+import java.util.function.Consumer;
+import java.util.function.BooleanSupplier;
 import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
@@ -17,10 +23,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Copies the staged changes of a slow or interrupted transfer into the store, so that a device which is killed again
- * and again still gets the unit. The next process offers them as {@link ReusableSegments}, which are valid whatever has
- * happened meanwhile. The pause between two saves doubles, and each has a limit, so a fast transfer writes little
- * twice. A server saves nothing: its store is replicated, and has a quota. One session; loop only.
+ * Copies the staged changes of a large, slow or interrupted transfer into the store, so that a peer which is killed
+ * again and again still gets the unit. A short transfer writes nothing twice. One session; loop only.
+ *
+ * <ul>
+ *   <li>A timer with a doubling pause saves some of everything that is staged. The next process offers that as
+ *       {@link ReusableSegments}, which are valid whatever has happened meanwhile.
+ *   <li>Backfills are saved as they arrive, with a {@link SavedBackfill}. That begins at once if the sender announces a
+ *       large one, and otherwise with the first timer.
+ * </ul>
  */
 final class StagingSaver {
     private static final Logger log = Logs.of(StagingSaver.class);
@@ -29,7 +40,13 @@ final class StagingSaver {
     /** The first save of a transfer takes this fraction of {@code STAGING_SAVE_BYTES}. */
     private static final int FIRST_SAVE_DIVISOR = 8;
 
+    /** A backfill of so many times {@code STAGING_SAVE_BYTES} is saved from its beginning. */
+    private static final int LARGE_BACKFILL_FACTOR = 16;
+
     private final ReceiveContext context;
+    private final ReceiveLanes lanes;
+    private final LocalSubscriptions queries;
+    private final BooleanSupplier mustReconcileAgain;
     private final UnitApplier unit;
     private final Supplier<List<Segment>> staged;
 
@@ -41,20 +58,42 @@ final class StagingSaver {
 
     private Timers.@Nullable Timer timer;
 
-    /** @param staged shares all segments that the session has staged */
-    StagingSaver(ReceiveContext context, UnitApplier unit, Supplier<List<Segment>> staged) {
+    /** Our store and its newest commit at the start of the session. */
+    private final StoreId ownStore;
+
+    private final long ownCommit;
+
+    /** Whether the backfills of this transfer are saved as they arrive. */
+    private boolean followsBackfills;
+
+    private boolean isSavingBackfill;
+
+    /**
+     * @param staged shares all segments that the session has staged
+     * @param mustReconcileAgain see {@link Receiver#mustReconcileAgain}
+     */
+    StagingSaver(ReceiveContext context, ReceiveLanes lanes, LocalSubscriptions queries, UnitApplier unit, Supplier<List<Segment>> staged, BooleanSupplier mustReconcileAgain) {
         this.context = context;
+        this.lanes = lanes;
+        this.queries = queries;
+        this.mustReconcileAgain = mustReconcileAgain;
+        try (Published now = context.published()) {
+            this.ownStore = now.storeId();
+            this.ownCommit = now.commitId();
+        }
         this.unit = unit;
         this.staged = staged;
     }
 
-    boolean isEnabled() {
-        return !context.config().isServer();
+    /** Called when the sender has opened a backfill of this estimated size. */
+    void onBackfillOpened(long bytes) {
+        followsBackfills |= SyncThreshold.STAGING_SAVE_BYTES.isExceededBy(bytes / LARGE_BACKFILL_FACTOR);
     }
 
     /** Called when the session continues a transfer of these segments. */
     void resume(List<Segment> segments) {
         partialEntries = sharePartialEntries(segments);
+        followsBackfills = !segments.isEmpty();
     }
 
     private static List<Segment> sharePartialEntries(List<Segment> segments) {
@@ -66,7 +105,8 @@ final class StagingSaver {
 
     /** Schedules a save, because changes have arrived. */
     void onStaged() {
-        if (timer == null && isEnabled() && !context.session().isEnded()) {
+        saveBackfills();
+        if (timer == null && !context.session().isEnded()) {
             long delayMs = Math.max(backoff.delayMs(), SyncThreshold.STAGING_SAVE_MS.startTimer());
             timer = context.env()
                     .timers()
@@ -81,8 +121,42 @@ final class StagingSaver {
             onStaged(); // a save would queue behind the commit that makes it needless
         } else {
             backoff.increase();
+            followsBackfills = true;
             save(staged.get());
         }
+    }
+
+    /** Saves the next segments of a backfill that has enough of them, and continues when they are durable. */
+    void saveBackfills() {
+        if (!followsBackfills || isSavingBackfill || unit.isCommitting() || context.session().isEnded()) {
+            return;
+        }
+        for (ReceiveLane lane : lanes.backfills()) {
+            List<Segment> flushed = lane.isStaging() ? lane.staging().flushed() : List.of();
+            List<Segment> picked = pickUnsaved(flushed, SyncThreshold.STAGING_SAVE_BYTES::isExceededBy);
+            if (SyncThreshold.STAGING_SAVE_STEP_BYTES.isExceededBy(picked.stream().mapToLong(Segment::bytes).sum())) {
+                saveBackfill(lane, flushed.subList(0, flushed.indexOf(picked.getLast()) + 1), picked);
+                return;
+            }
+        }
+    }
+
+    /** @param first the lane's segments up to the last of the unsaved ones */
+    private void saveBackfill(ReceiveLane lane, List<Segment> first, List<Segment> unsaved) {
+        ResumeToken.Partial position = lane.progressAfter(first.getLast(), queries.keysOf(lane.queries()));
+        List<SidePut> checkpoint = new ArrayList<>();
+        List<Long> ids = first.stream().map(segment -> segment.blocks().id()).toList();
+        if (position.checkpoint() != null && !lane.hasNeededDocuments() && !mustReconcileAgain.getAsBoolean() && ids.getLast().equals(Collections.max(ids))) {
+            checkpoint.add(new SavedBackfill(ownStore, ownCommit, context.remote().grant(), position, ids).put());
+        }
+        List<Segment> shares = unsaved.stream().map(Segment::share).toList();
+        isSavingBackfill = true;
+        submit(shares, checkpoint, isSaved -> {
+            isSavingBackfill = false;
+            followsBackfills &= isSaved;
+            shares.forEach(Segment::discard);
+            context.session().event(this::saveBackfills);
+        });
     }
 
     /** Called when the transfer has ended. */
@@ -92,6 +166,7 @@ final class StagingSaver {
             timer = null;
         }
         backoff.reset();
+        followsBackfills = false;
         List<Segment> discarded = partialEntries;
         partialEntries = List.of();
         discarded.forEach(Segment::discard);
@@ -99,7 +174,7 @@ final class StagingSaver {
 
     /** Called when the session has ended, with the segments that it leaves to the next session. */
     void close(List<Segment> left) {
-        if (isEnabled() && !left.isEmpty()) {
+        if (!left.isEmpty()) {
             save(left.stream().map(Segment::share).toList());
         }
         reset();
@@ -158,29 +233,31 @@ final class StagingSaver {
             done.run();
             return;
         }
+        submit(segments, List.of(), isSaved -> {
+            if (isSaved) {
+                write(picked.stream().filter(segment -> segment.blocks().isShared()).toList(), done);
+            } else {
+                done.run();
+            }
+        });
+    }
+
+    /** Saves the segments and further rows in one write, and then reports whether that has succeeded. */
+    private void submit(List<Segment> segments, List<SidePut> further, Consumer<Boolean> done) {
         // Whatever the outcome, the rows may exist, and must be removed with the segment.
         segments.forEach(segment -> segment.blocks().markSaved());
-        context.host()
-                .writer()
-                .submit(
-                        head -> head.beside(segments.stream()
-                                .flatMap(segment -> rowsOf(segment).stream())
-                                .toList()),
-                        decided -> {
-                            if (decided instanceof Decided.Failed(Throwable cause)) {
-                                log.debug(
-                                        "Saving staged changes failed, so a restart would receive them again: {}",
-                                        cause.getMessage());
-                                done.run();
-                            } else {
-                                write(
-                                        picked.stream()
-                                                .filter(segment ->
-                                                        segment.blocks().isShared())
-                                                .toList(),
-                                        done);
-                            }
-                        });
+        context.host().writer().submit(
+                head -> {
+                    List<SidePut> rows = new ArrayList<>(further);
+                    segments.forEach(segment -> rows.addAll(rowsOf(segment)));
+                    return head.beside(rows);
+                },
+                decided -> {
+                    if (decided instanceof Decided.Failed(Throwable cause)) {
+                        log.debug("Saving staged changes failed, so a restart would receive them again: {}", cause.getMessage());
+                    }
+                    done.accept(!(decided instanceof Decided.Failed));
+                });
     }
 
     /** Off the loop. */

@@ -1,5 +1,8 @@
 package io.ibid.core.sync.receive;
 
+import java.util.ArrayList;
+import io.ibid.core.store.Decided;
+import io.ibid.core.sync.progress.BackfillHistory.HistoryUpdate;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Logs;
 import io.ibid.core.store.decision.Head;
@@ -339,8 +342,14 @@ final class TokenTracker {
                         "a token of commit " + token.commit() + " would be stored ahead of its data: " + this);
             }
             advanceSaved(token);
-            List<SidePut> puts = List.of(SidePut.token(context.sender(), token.encode()));
-            context.submit(head -> head.beside(puts), 0, ignored -> {});
+            HistoryUpdate history = context.historyUpdate(token);
+            List<SidePut> puts = new ArrayList<>(history.puts());
+            puts.add(SidePut.token(context.sender(), token.encode()));
+            context.submit(head -> head.beside(puts), 0, decided -> {
+                if (!(decided instanceof Decided.Failed)) {
+                    context.registry().history().onSaved(history);
+                }
+            });
         }
     }
 

@@ -66,6 +66,7 @@ final class UnitWriter {
                 evictions.unconfirmedAt(forgetSeen),
                 copies.newPass(liveSegments),
                 token,
+                context.historyUpdate(token),
                 setAside.nextReport(),
                 prebuild,
                 newReview());
@@ -93,6 +94,7 @@ final class UnitWriter {
                 if (decided instanceof Decided.Committed) {
                     lastCommitWallMs = context.wallMs();
                     unit.onCommitted();
+                    context.registry().history().onSaved(unit.history());
                     causalGaps += unit.causalGaps();
                     context.host().peers().traffic().countReceivedDocuments(unit.acceptedChanges());
                 } else if (decided instanceof Decided.Failed(UnconfirmedWriteException ignored)) {

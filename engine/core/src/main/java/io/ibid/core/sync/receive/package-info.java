@@ -31,7 +31,7 @@
  *   <li>{@code LocalSubscriptions} numbers our queries, and {@code TokenTracker} keeps the resume token.
  *   <li>{@code BackfillScheduler} holds back the backfills of less urgent queries.
  *   <li>{@code Prebuilder} has the tables of a large backfill written before its commit, while local writes continue.
- *   <li>{@code ProgressiveApplier} commits a large first backfill in batches, before its CUT.
+ *   <li>{@code ProgressiveApplier} commits a first backfill in batches before its CUT, if the app asks for that.
  *   <li>{@code ReceiveReconciliation} finds out what we lack of a query without a token. {@code AntiEntropy} repeats
  *       that daily.
  *   <li>{@code HeldResponder} and {@code EvictionReporter} tell the sender which documents we hold, and which we no
