@@ -265,15 +265,13 @@ public final class SyncStatus {
      */
     public boolean areSubscriptionsComplete() {
         Snapshot current = snapshot;
-        Set<QueryKey> incomplete = new TreeSet<>();
-        host.subscriptions().registered().forEach(registered -> incomplete.add(QueryKey.of(registered.query())));
-        if (incomplete.isEmpty()) {
-            return true;
+        if (!current.subscriptions().stream().allMatch(SubscriptionStatus::isComplete)) {
+            return false;
         }
-        current.subscriptions().stream()
-                .filter(SubscriptionStatus::isComplete)
-                .forEach(subscription -> incomplete.remove(QueryKey.of(subscription.query())));
-        return incomplete.isEmpty() && current.addresses().stream().allMatch(this::hasOutcome);
+        Set<QueryKey> listed = new TreeSet<>();
+        current.subscriptions().forEach(subscription -> listed.add(QueryKey.of(subscription.query())));
+        return host.subscriptions().registered().stream().allMatch(each -> listed.contains(QueryKey.of(each.query())))
+                && (listed.isEmpty() || current.addresses().stream().allMatch(this::hasOutcome));
     }
 
     private boolean hasOutcome(AddressStatus address) {
