@@ -236,7 +236,7 @@ class ProgressTest extends SessionFixture {
     }
 
     @Test
-    void the_saves_of_a_fast_transfer_start_small_and_grow_with_each_restart() {
+    void a_fast_backfill_is_saved_only_once_it_has_lasted_two_seconds() {
         lab = Lab.slow(1_000_000);
         server = lab.peer(true);
         device = lab.peer(false);
@@ -245,10 +245,10 @@ class ProgressTest extends SessionFixture {
         lab.write(server, t -> all.forEach(id -> Lab.insert(t, "orders", id, "open", 1, "text", text(10_000))));
         startDevice();
 
+        runSession(1_500, this::killDevice);
+        assertThat(savedBytes()).isZero();
         runSession(3_000, this::killDevice);
-        assertThat(savedBytes()).isBetween(500_000L, 800_000L);
-        runSession(3_000, this::killDevice);
-        assertThat(savedBytes()).isBetween(1_500_000L, 2_400_000L);
+        assertThat(savedBytes()).isBetween(2_500_000L, 3_000_000L);
         runSession(3_000, this::killDevice);
         runSession(3_000, this::killDevice);
         assertThat(shows(all, 1).getAsBoolean()).isTrue();

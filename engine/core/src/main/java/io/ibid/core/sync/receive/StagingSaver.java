@@ -43,6 +43,12 @@ final class StagingSaver {
     /** A backfill of so many times {@code STAGING_SAVE_BYTES} is saved from its beginning. */
     private static final int LARGE_BACKFILL_FACTOR = 16;
 
+    /**
+     * Up to this fraction of {@code STAGING_SAVE_BYTES}, a backfill gets no checkpoint. Its hashes suffice, and a lane
+     * that resumes would share the link with a more urgent one.
+     */
+    private static final int SHORT_BACKFILL_DIVISOR = 4;
+
     private final ReceiveContext context;
     private final ReceiveLanes lanes;
     private final LocalSubscriptions queries;
@@ -134,7 +140,7 @@ final class StagingSaver {
         for (ReceiveLane lane : lanes.backfills()) {
             List<Segment> flushed = lane.isStaging() ? lane.staging().flushed() : List.of();
             List<Segment> picked = pickUnsaved(flushed, SyncThreshold.STAGING_SAVE_BYTES::isExceededBy);
-            if (SyncThreshold.STAGING_SAVE_STEP_BYTES.isExceededBy(picked.stream().mapToLong(Segment::bytes).sum())) {
+            if (SyncThreshold.STAGING_SAVE_STEP_BYTES.isExceededBy(bytesOf(picked))) {
                 saveBackfill(lane, flushed.subList(0, flushed.indexOf(picked.getLast()) + 1), picked);
                 return;
             }
@@ -146,7 +152,9 @@ final class StagingSaver {
         ResumeToken.Partial position = lane.progressAfter(first.getLast(), queries.keysOf(lane.queries()));
         List<SidePut> checkpoint = new ArrayList<>();
         List<Long> ids = first.stream().map(segment -> segment.blocks().id()).toList();
-        if (position.checkpoint() != null && !lane.hasNeededDocuments() && !mustReconcileAgain.getAsBoolean() && ids.getLast().equals(Collections.max(ids))) {
+        boolean isResumable = position.checkpoint() != null && !lane.hasNeededDocuments() && !mustReconcileAgain.getAsBoolean();
+        boolean isLong = SyncThreshold.STAGING_SAVE_BYTES.isExceededBy(bytesOf(first) * SHORT_BACKFILL_DIVISOR);
+        if (isResumable && isLong && ids.getLast().equals(Collections.max(ids))) {
             checkpoint.add(new SavedBackfill(ownStore, ownCommit, context.remote().grant(), position, ids).put());
         }
         List<Segment> shares = unsaved.stream().map(Segment::share).toList();
@@ -157,6 +165,10 @@ final class StagingSaver {
             shares.forEach(Segment::discard);
             context.session().event(this::saveBackfills);
         });
+    }
+
+    private static long bytesOf(List<Segment> segments) {
+        return segments.stream().mapToLong(Segment::bytes).sum();
     }
 
     /** Called when the transfer has ended. */
