@@ -141,8 +141,8 @@ export class Sync {
   }
 
   /**
-   * Resolves when all subscriptions are complete: this device then has all that they select of what its remote peers had
-   * at connection. It keeps waiting while the device is offline; `AbortSignal.timeout` limits that.
+   * Resolves when all subscriptions are complete: this device then has all that they select of what its remote peers
+   * had at connection. It keeps waiting while the device is offline; `AbortSignal.timeout` limits that.
    */
   async whenSubscriptionsComplete(options?: { signal?: AbortSignal }): Promise<void> {
     await this.#waits.first('sync.completion', {}, options?.signal);

@@ -1,7 +1,7 @@
 //! Starts and stops sync, and chooses the documents that this device asks for.
 
-use std::ffi::CStr;
 use std::collections::BTreeMap;
+use std::ffi::CStr;
 use std::fmt;
 use std::sync::{Arc, Mutex, Weak};
 

@@ -85,7 +85,7 @@ class DittoSync internal constructor(private val bridge: Bridge, private val sto
     fun registerSubscription(query: String, options: DittoSyncSubscriptionOptions): DittoSyncSubscription =
         registerSubscription(query, null, options)
 
-    /** Suspends until this device has all that its subscriptions select of what its remote peers had at connection. Offline, it keeps waiting. */
+    /** Suspends until this device has all that its subscriptions select of what its remote peers had at connection. */
     suspend fun awaitSubscriptionsComplete() {
         bridge.await { delegate.whenSubscriptionsComplete() }
     }
