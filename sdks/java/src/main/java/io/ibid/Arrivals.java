@@ -1,6 +1,5 @@
 package io.ibid;
 
-import java.util.function.Function;
 import io.ibid.core.sync.status.CommitOutcomes.Outcome;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The pending waits for a commit to reach a remote peer, or for the subscribed documents to arrive here. Thread-safe. */

@@ -131,7 +131,8 @@ class CompletionTest extends SessionFixture {
             if (step == 12) {
                 lab.network.resetOne();
             }
-            shown.add(((Value.Float) Lab.row(device, "sync_subscriptions", ORDERS).get("progress")).value());
+            shown.add(
+                    ((Value.Float) Lab.row(device, "sync_subscriptions", ORDERS).get("progress")).value());
         }
 
         assertThat(shown).isSorted().endsWith(1.0).anyMatch(fraction -> fraction > 0.2 && fraction < 0.8);

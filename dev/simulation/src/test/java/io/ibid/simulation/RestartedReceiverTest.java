@@ -36,7 +36,8 @@ class RestartedReceiverTest extends SessionFixture {
         return lab.sent.stream()
                 .filter(frame -> frame.to().equals(peer.address()))
                 .flatMap(frame -> frame.messages().stream())
-                .mapToLong(message -> message instanceof Message.Chunk chunk ? chunk.entries().size() : 0)
+                .mapToLong(message ->
+                        message instanceof Message.Chunk chunk ? chunk.entries().size() : 0)
                 .sum();
     }
 

@@ -1,6 +1,5 @@
 package io.ibid.runtime;
 
-import java.util.function.Consumer;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.CoalescingTimer;
@@ -42,6 +41,7 @@ import io.ibid.runtime.watch.Watched;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -64,7 +64,9 @@ class LargeFirstSyncTest {
             Endpoint.Reply reply = server.http()
                     .execute(
                             "INSERT INTO things DOCUMENTS (:rows)",
-                            Value.Struct.builder().put("rows", new Value.Array(rows)).build());
+                            Value.Struct.builder()
+                                    .put("rows", new Value.Array(rows))
+                                    .build());
             assertThat(reply.status()).as(reply.body()).isEqualTo(200);
         }
     }
@@ -91,13 +93,20 @@ class LargeFirstSyncTest {
     }
 
     private static void awaitWhileWhole(Team team, Child device, BooleanSupplier condition) {
-        Wait.explained(team::logs).atMost(LIMIT).everyMs(5).untilTrue(() -> count(device) > 0 || condition.getAsBoolean());
+        Wait.explained(team::logs)
+                .atMost(LIMIT)
+                .everyMs(5)
+                .untilTrue(() -> count(device) > 0 || condition.getAsBoolean());
     }
 
     /** Returns the number of visible documents, which must be none or all. */
     private static long count(Child device) throws IOException {
         long count = Team.number(
-                device.http().require("SELECT count(*) AS n FROM things").items().getFirst(), "n");
+                device.http()
+                        .require("SELECT count(*) AS n FROM things")
+                        .items()
+                        .getFirst(),
+                "n");
         assertThat(count).isIn(0L, (long) DOCUMENTS);
         return count;
     }

@@ -1,6 +1,5 @@
 package io.ibid.core.salvage;
 
-import io.ibid.core.sync.progress.BackfillHistory;
 import io.ibid.core.attachment.store.BlobSalvage;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Clock;
@@ -23,6 +22,7 @@ import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.sync.progress.BackfillHistory;
 import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.sync.setaside.SetAside;
 import io.ibid.core.sync.setaside.SetAsideList;

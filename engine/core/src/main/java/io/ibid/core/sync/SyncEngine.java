@@ -1,6 +1,5 @@
 package io.ibid.core.sync;
 
-import io.ibid.core.sync.progress.BackfillCounts;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
@@ -36,6 +35,7 @@ import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.OwnSets;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.TombstoneTtl;
+import io.ibid.core.sync.progress.BackfillCounts;
 import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.sync.progress.MisdatedDocuments;
 import io.ibid.core.sync.progress.PeerProgress;
@@ -122,7 +122,8 @@ public final class SyncEngine {
                     new MisdatedDocuments(env, published, writer, peers, this::isConnected),
                     new StoreIdRenewal(env.clock(), writer, this::onStoreIdRenewed),
                     progressiveSync,
-                    new BackfillCounts(),receivers::isApplying,
+                    new BackfillCounts(),
+                    receivers::isApplying,
                     deliveries,
                     new RecentChanges(),
                     new QueryCache(),

@@ -1,12 +1,12 @@
 package io.ibid.runtime.sync;
 
-import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.Logins;

@@ -1,6 +1,5 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.change.Change;
@@ -9,6 +8,7 @@ import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.PurgeRecords;
+import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Token;

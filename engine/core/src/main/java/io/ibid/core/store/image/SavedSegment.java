@@ -1,9 +1,8 @@
 package io.ibid.core.store.image;
 
-import io.ibid.core.store.record.Corruption;
 import io.ibid.core.storage.Cursor;
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteReader;
@@ -14,6 +13,7 @@ import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The row that describes received changes which a peer has not applied yet, and keeps across a restart. Each of their

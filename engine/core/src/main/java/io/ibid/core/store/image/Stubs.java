@@ -62,7 +62,9 @@ public final class Stubs {
 
     /** Whether the store has a resume token, an acknowledgement or saved changes of any remote peer. */
     public static boolean hasRemotePeers(Snapshot snapshot) {
-        return hasEntries(snapshot, new byte[] {Keys.TOKENS}) || hasEntries(snapshot, Keys.acknowledgements()) || hasEntries(snapshot, Keys.savedSegments());
+        return hasEntries(snapshot, new byte[] {Keys.TOKENS})
+                || hasEntries(snapshot, Keys.acknowledgements())
+                || hasEntries(snapshot, Keys.savedSegments());
     }
 
     private static boolean hasEntries(Snapshot snapshot, byte[] prefix) {

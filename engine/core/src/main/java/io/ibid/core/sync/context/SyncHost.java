@@ -1,6 +1,5 @@
 package io.ibid.core.sync.context;
 
-import io.ibid.core.sync.progress.BackfillCounts;
 import io.ibid.core.env.Env;
 import io.ibid.core.relay.VersionVerifier;
 import io.ibid.core.store.Writer;
@@ -9,6 +8,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.TombstoneTtl;
+import io.ibid.core.sync.progress.BackfillCounts;
 import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.sync.progress.MisdatedDocuments;
 import io.ibid.core.sync.progress.PeerProgress;

@@ -46,8 +46,8 @@ public final class BackfillCounts {
 
     /** Makes the count that of the sender's backfill of these queries. */
     public void put(PeerKey sender, Collection<QueryKey> queries, DocumentCount count) {
-        queries.forEach(
-                query -> byQuery.computeIfAbsent(query, first -> new TreeMap<>()).put(sender, count));
+        queries.forEach(query ->
+                byQuery.computeIfAbsent(query, first -> new TreeMap<>()).put(sender, count));
     }
 
     /** Returns the count of the sender's unfinished backfill of the query, if there is one. */

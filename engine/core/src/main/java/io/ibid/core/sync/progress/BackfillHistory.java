@@ -1,8 +1,5 @@
 package io.ibid.core.sync.progress;
 
-import java.util.SortedSet;
-import java.util.Map;
-import java.util.Iterator;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.store.image.SidePut;
@@ -11,8 +8,11 @@ import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,8 @@ public final class BackfillHistory {
     private static final String NAMESPACE = "backfills";
 
     /** @param partialFrom the sender of the query's unfinished progressive backfill; null for none */
-    private record BackfillFacts(boolean wasComplete, @Nullable StoreId partialFrom) {
+    private record BackfillFacts(
+            boolean wasComplete, @Nullable StoreId partialFrom) {
         static final BackfillFacts NONE = new BackfillFacts(false, null);
         static final BackfillFacts COMPLETE = new BackfillFacts(true, null);
     }

@@ -236,7 +236,7 @@ public final class Deliveries implements DeliveryStatus {
 
     private boolean expects(Destination least) {
         return least.compareTo(Objects.requireNonNull(destination.get())) <= 0
- || (least == Destination.SERVER && isServerByUrl.containsValue(true));
+                || (least == Destination.SERVER && isServerByUrl.containsValue(true));
     }
 
     /** Returns whether the remote peer's acknowledgements can make a change delivered. */

@@ -1,7 +1,5 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.sync.progress.ResumeToken;
-import io.ibid.core.sync.progress.BackfillHistory.HistoryUpdate;
 import io.ibid.core.env.Env;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Decided;
@@ -17,7 +15,9 @@ import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.Permitted;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.progress.AntiEntropyRound;
+import io.ibid.core.sync.progress.BackfillHistory.HistoryUpdate;
 import io.ibid.core.sync.progress.PeerProgress;
+import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;

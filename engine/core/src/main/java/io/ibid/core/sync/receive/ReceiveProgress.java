@@ -50,7 +50,8 @@ final class ReceiveProgress {
             byLane.remove(ok.lane());
             return;
         }
-        DocumentCount earlier = resumed == null ? null : counts.of(context.remote().peerKey(), keys.first());
+        DocumentCount earlier =
+                resumed == null ? null : counts.of(context.remote().peerKey(), keys.first());
         DocumentCount count = earlier == null ? new DocumentCount(ok.documents()) : earlier;
         counts.put(context.remote().peerKey(), keys, count);
         byLane.put(ok.lane(), count);
@@ -75,7 +76,10 @@ final class ReceiveProgress {
      */
     long completeUpTo(QueryKey query) {
         ResumeToken token = tokens.current();
-        return token != null && token.commit() >= helloHead && tokens.isComplete(query) && evictions.isBacklogConfirmed()
+        return token != null
+                        && token.commit() >= helloHead
+                        && tokens.isComplete(query)
+                        && evictions.isBacklogConfirmed()
                 ? token.commit()
                 : -1;
     }

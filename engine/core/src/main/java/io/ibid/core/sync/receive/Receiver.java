@@ -123,7 +123,9 @@ public final class Receiver {
             ReceiverRegistry registry,
             SessionContext session,
             RemotePeer remote,
-            SessionKey key, long helloHead, FrameReader in) {
+            SessionKey key,
+            long helloHead,
+            FrameReader in) {
         this.in = in;
         context = new ReceiveContext(host, registry, session, remote, host.progress(remote));
         queries = new LocalSubscriptions(host.config(), host.access().serves(remote));
@@ -165,7 +167,7 @@ public final class Receiver {
     public void start() {
 
         context.registry().sessionStarted(context.sender(), context.session());
-            context.registry().interrupted().discardFormerStores(context.remote());
+        context.registry().interrupted().discardFormerStores(context.remote());
         if (sets == null) {
             load();
         } else {

@@ -1,14 +1,11 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.sync.progress.BackfillHistory;
 import io.ibid.core.auth.SetMembers;
 import io.ibid.core.env.Env;
-import io.ibid.core.env.PeerKey;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Touch;
-import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.read.Published;
@@ -16,6 +13,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.peer.Access;
+import io.ibid.core.sync.progress.BackfillHistory;
 import io.ibid.core.sync.progress.EvictionPosition;
 import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.sync.progress.ResumeToken;
@@ -33,7 +31,6 @@ import java.util.Queue;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -82,8 +79,8 @@ public final class ReceiverRegistry {
                 ResumeToken token = ResumeToken.decode(bytes.bytes());
                 tokens.put(sender, token);
                 if (token.partial() != null) {
-progressiveSync.restore(sender, token.partial().queries());
-}
+                    progressiveSync.restore(sender, token.partial().queries());
+                }
             } catch (MalformedException unreadable) {
                 // The next session with this sender logs it, and starts from the beginning.
             }

@@ -54,7 +54,8 @@ record SavedBackfill(StoreId ownStore, long ownCommit, Grant grant, ResumeToken.
             segments.add(in.varint());
         }
         in.expectEnd();
-        Grant grant = new Grant(userId, Permissions.parseWithSets(permissions), Value.Struct.EMPTY, false, 0, Grant.NEVER);
+        Grant grant =
+                new Grant(userId, Permissions.parseWithSets(permissions), Value.Struct.EMPTY, false, 0, Grant.NEVER);
         return new SavedBackfill(ownStore, row.ownCommit(), grant, position, segments);
     }
 

@@ -1,13 +1,12 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.env.Logs;
 import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -68,7 +67,8 @@ final class SavedTransfers {
         List<SavedBackfill> backfills = new ArrayList<>();
         for (long id : segments.keySet()) {
             try {
-                SavedSegment.LaneRow row = SavedSegment.LaneRow.of(opened.image().snapshot(), id);
+                SavedSegment.LaneRow row =
+                        SavedSegment.LaneRow.of(opened.image().snapshot(), id);
                 if (row != null) {
                     backfills.add(SavedBackfill.read(row));
                 }

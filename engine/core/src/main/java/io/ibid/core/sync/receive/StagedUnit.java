@@ -1,6 +1,5 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.sync.progress.BackfillHistory.HistoryUpdate;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.removal.SelfGrantReview;
 import io.ibid.core.store.change.Change;
@@ -16,6 +15,7 @@ import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.progress.BackfillHistory.HistoryUpdate;
 import io.ibid.core.sync.progress.ReceivedCommits;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.wire.Message;

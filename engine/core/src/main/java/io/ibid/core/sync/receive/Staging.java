@@ -128,7 +128,8 @@ final class Staging {
 
     private void addBlock(List<Message.Entry> entries) {
         byte[] block = memory.storage().encoder().encode(entries);
-        long segmentBytes = Math.max(SyncThreshold.SEGMENT_BYTES.value(), Math.min(SEGMENT_BYTES_MAX, sealedBytes / SEGMENTS_PER_SIZE));
+        long segmentBytes = Math.max(
+                SyncThreshold.SEGMENT_BYTES.value(), Math.min(SEGMENT_BYTES_MAX, sealedBytes / SEGMENTS_PER_SIZE));
         if (open != null && SyncThreshold.SEGMENT_BYTES.observe(open.bytes() + block.length > segmentBytes)) {
             sealOpen();
         }

@@ -1,11 +1,5 @@
 package io.ibid.core.sync.receive;
 
-import java.util.Collections;
-import io.ibid.core.store.record.StoreId;
-import io.ibid.core.sync.progress.ResumeToken;
-import io.ibid.core.store.read.Published;
-import java.util.function.Consumer;
-import java.util.function.BooleanSupplier;
 import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
@@ -13,10 +7,16 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Threshold;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +78,13 @@ final class StagingSaver {
      * @param staged shares all segments that the session has staged
      * @param mustReconcileAgain see {@link Receiver#mustReconcileAgain}
      */
-    StagingSaver(ReceiveContext context, ReceiveLanes lanes, LocalSubscriptions queries, UnitApplier unit, Supplier<List<Segment>> staged, BooleanSupplier mustReconcileAgain) {
+    StagingSaver(
+            ReceiveContext context,
+            ReceiveLanes lanes,
+            LocalSubscriptions queries,
+            UnitApplier unit,
+            Supplier<List<Segment>> staged,
+            BooleanSupplier mustReconcileAgain) {
         this.context = context;
         this.lanes = lanes;
         this.queries = queries;
@@ -134,7 +140,10 @@ final class StagingSaver {
 
     /** Saves the next segments of a backfill that has enough of them, and continues when they are durable. */
     void saveBackfills() {
-        if (!followsBackfills || isSavingBackfill || unit.isCommitting() || context.session().isEnded()) {
+        if (!followsBackfills
+                || isSavingBackfill
+                || unit.isCommitting()
+                || context.session().isEnded()) {
             return;
         }
         for (ReceiveLane lane : lanes.backfills()) {
@@ -152,10 +161,12 @@ final class StagingSaver {
         ResumeToken.Partial position = lane.progressAfter(first.getLast(), queries.keysOf(lane.queries()));
         List<SidePut> checkpoint = new ArrayList<>();
         List<Long> ids = first.stream().map(segment -> segment.blocks().id()).toList();
-        boolean isResumable = position.checkpoint() != null && !lane.hasNeededDocuments() && !mustReconcileAgain.getAsBoolean();
+        boolean isResumable =
+                position.checkpoint() != null && !lane.hasNeededDocuments() && !mustReconcileAgain.getAsBoolean();
         boolean isLong = SyncThreshold.STAGING_SAVE_BYTES.isExceededBy(bytesOf(first) * SHORT_BACKFILL_DIVISOR);
         if (isResumable && isLong && ids.getLast().equals(Collections.max(ids))) {
-            checkpoint.add(new SavedBackfill(ownStore, ownCommit, context.remote().grant(), position, ids).put());
+            checkpoint.add(
+                    new SavedBackfill(ownStore, ownCommit, context.remote().grant(), position, ids).put());
         }
         List<Segment> shares = unsaved.stream().map(Segment::share).toList();
         isSavingBackfill = true;
@@ -247,7 +258,11 @@ final class StagingSaver {
         }
         submit(segments, List.of(), isSaved -> {
             if (isSaved) {
-                write(picked.stream().filter(segment -> segment.blocks().isShared()).toList(), done);
+                write(
+                        picked.stream()
+                                .filter(segment -> segment.blocks().isShared())
+                                .toList(),
+                        done);
             } else {
                 done.run();
             }
@@ -258,18 +273,22 @@ final class StagingSaver {
     private void submit(List<Segment> segments, List<SidePut> further, Consumer<Boolean> done) {
         // Whatever the outcome, the rows may exist, and must be removed with the segment.
         segments.forEach(segment -> segment.blocks().markSaved());
-        context.host().writer().submit(
-                head -> {
-                    List<SidePut> rows = new ArrayList<>(further);
-                    segments.forEach(segment -> rows.addAll(rowsOf(segment)));
-                    return head.beside(rows);
-                },
-                decided -> {
-                    if (decided instanceof Decided.Failed(Throwable cause)) {
-                        log.debug("Saving staged changes failed, so a restart would receive them again: {}", cause.getMessage());
-                    }
-                    done.accept(!(decided instanceof Decided.Failed));
-                });
+        context.host()
+                .writer()
+                .submit(
+                        head -> {
+                            List<SidePut> rows = new ArrayList<>(further);
+                            segments.forEach(segment -> rows.addAll(rowsOf(segment)));
+                            return head.beside(rows);
+                        },
+                        decided -> {
+                            if (decided instanceof Decided.Failed(Throwable cause)) {
+                                log.debug(
+                                        "Saving staged changes failed, so a restart would receive them again: {}",
+                                        cause.getMessage());
+                            }
+                            done.accept(!(decided instanceof Decided.Failed));
+                        });
     }
 
     /** Off the loop. */

@@ -1,21 +1,21 @@
 package io.ibid.core.sync.receive;
 
-import java.util.ArrayList;
-import io.ibid.core.store.Decided;
-import io.ibid.core.sync.progress.BackfillHistory.HistoryUpdate;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Logs;
+import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.progress.BackfillHistory.HistoryUpdate;
 import io.ibid.core.sync.progress.EvictionPosition;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;

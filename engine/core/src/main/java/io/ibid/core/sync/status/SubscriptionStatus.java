@@ -1,9 +1,9 @@
 package io.ibid.core.sync.status;
 
-import io.ibid.core.sync.progress.BackfillCounts.DocumentCount;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.sync.context.SyncHost;
+import io.ibid.core.sync.progress.BackfillCounts.DocumentCount;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.sync.subscription.QueryKey;
@@ -20,7 +20,13 @@ import java.util.SortedMap;
  * @param receivedDocuments of the unfinished backfill
  * @param fraction the estimated share of that backfill that has arrived
  */
-record SubscriptionStatus(SubscriptionQuery query, Priority priority, List<Source> sources, boolean isPartial, long receivedDocuments, double fraction) {
+record SubscriptionStatus(
+        SubscriptionQuery query,
+        Priority priority,
+        List<Source> sources,
+        boolean isPartial,
+        long receivedDocuments,
+        double fraction) {
 
     /**
      * A connected remote peer that gets the subscription.
@@ -46,7 +52,9 @@ record SubscriptionStatus(SubscriptionQuery query, Priority priority, List<Sourc
                 query,
                 Objects.requireNonNull(host.subscriptions().priorityOf(queryKey)),
                 List.copyOf(sources),
-                host.progressiveSync().includes(queryKey), count.received(), count.fraction());
+                host.progressiveSync().includes(queryKey),
+                count.received(),
+                count.fraction());
     }
 
     /** Returns the status of a subscription that the loop has yet to add. */

@@ -72,7 +72,8 @@ final class SubscriptionsCollection implements SystemCollection {
             }
         }
         for (Subscriptions.Registered waiting : unlisted.values()) {
-            rows.add(SubscriptionStatus.waiting(waiting.query(), waiting.priority()).row());
+            rows.add(SubscriptionStatus.waiting(waiting.query(), waiting.priority())
+                    .row());
         }
         return rows;
     }
