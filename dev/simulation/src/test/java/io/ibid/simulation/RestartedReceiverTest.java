@@ -3,6 +3,7 @@ package io.ibid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,6 +68,19 @@ class RestartedReceiverTest extends SessionFixture {
         assertHasAllBikes(server);
         assertThat(sentTo(server)).isLessThan(COUNT * 5 / 4);
         assertThat(Lab.process(server).stagedBytes()).isZero();
+    }
+
+    @Test
+    void the_progress_continues_after_a_restart() {
+        insertBikes(server);
+        lab.start(device, List.of(server), BIKES);
+        killDuringBackfill(device);
+
+        lab.start(device, List.of(server), BIKES);
+        lab.run(200);
+
+        Value progress = Lab.row(device, "sync_subscriptions", BIKES).get("progress");
+        assertThat(((Value.Float) progress).value()).isBetween(0.6, 0.95);
     }
 
     /** Each run of staged entries has a changed document, so only the saved checkpoint can spare it. */

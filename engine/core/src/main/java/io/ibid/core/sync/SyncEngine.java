@@ -100,11 +100,12 @@ public final class SyncEngine {
                 env.timers(), env.durable(), this::onProgressiveSyncStarted, this::onProgressiveSyncEnded);
         this.receivers = new ReceiverRegistry(env, config, writer, tokens, progressiveSync);
         RoutingFields routing = new RoutingFields();
+        BackfillCounts backfillCounts = new BackfillCounts();
         try (Published opened = published.get()) {
 
             receivers.history().load(opened.image().snapshot());
             receivers.load(opened.tokens());
-            receivers.loadSavedTransfers(opened);
+            receivers.loadSavedTransfers(opened, backfillCounts);
             PeerRegistry peers = new PeerRegistry(env, published, opened, writer, tokens, this::onStatusChanged);
             Deliveries deliveries = new Deliveries(config.isServer(), env.clock(), writer, opened, peers.setAside());
             this.host = new SyncHost(
@@ -122,7 +123,7 @@ public final class SyncEngine {
                     new MisdatedDocuments(env, published, writer, peers, this::isConnected),
                     new StoreIdRenewal(env.clock(), writer, this::onStoreIdRenewed),
                     progressiveSync,
-                    new BackfillCounts(),
+                    backfillCounts,
                     receivers::isApplying,
                     deliveries,
                     new RecentChanges(),
@@ -380,7 +381,6 @@ public final class SyncEngine {
             host.deliveries().expectRemotePeer();
         }
         warnOfUnreadableSubscriptions();
-        host.backfillCounts().removeIf(query -> !host.subscriptions().contains(query));
         sessions.all().forEach(Session::onSubscriptionsChanged);
         interestListener.run();
         status.scheduleRefresh();

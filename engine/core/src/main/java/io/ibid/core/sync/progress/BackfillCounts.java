@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the documents of unfinished backfills, for an application's progress bar. A count outlives its session, so a
- * broken link does not reset the bar. Loop only.
+ * Counts the documents of unfinished backfills, for an application's progress bar. A count outlives its session, and is
+ * saved with a large backfill, so neither a broken link nor a restart resets the bar. Loop only.
  */
 public final class BackfillCounts {
 
@@ -30,6 +30,10 @@ public final class BackfillCounts {
 
         public void add(long documents) {
             received += documents;
+        }
+
+        public long expected() {
+            return expected;
         }
 
         public long received() {

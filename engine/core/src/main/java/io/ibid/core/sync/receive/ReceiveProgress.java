@@ -66,7 +66,8 @@ final class ReceiveProgress {
     }
 
     void onUnitApplied() {
-        counts.removeIf(tokens::isComplete);
+        counts.removeIf(query ->
+                tokens.isComplete(query) || !context.host().subscriptions().contains(query));
     }
 
     /**

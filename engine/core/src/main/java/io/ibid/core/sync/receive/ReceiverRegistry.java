@@ -13,6 +13,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.peer.Access;
+import io.ibid.core.sync.progress.BackfillCounts;
 import io.ibid.core.sync.progress.BackfillHistory;
 import io.ibid.core.sync.progress.EvictionPosition;
 import io.ibid.core.sync.progress.ProgressiveSync;
@@ -88,8 +89,8 @@ public final class ReceiverRegistry {
     }
 
     /** At startup: keeps what {@link StagingSaver} has stored as interrupted transfers. */
-    public void loadSavedTransfers(Published opened) {
-        SavedTransfers.load(staging, opened).forEach(interrupted::keep);
+    public void loadSavedTransfers(Published opened, BackfillCounts counts) {
+        SavedTransfers.load(staging, opened, counts).forEach(interrupted::keep);
     }
 
     // ---- sessions

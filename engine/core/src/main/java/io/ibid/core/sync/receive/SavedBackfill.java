@@ -6,6 +6,7 @@ import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.progress.BackfillCounts.DocumentCount;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
@@ -27,8 +28,15 @@ import java.util.Objects;
  * @param grant the sender's, of which only the user and the permissions are stored
  * @param position has a checkpoint
  * @param segments the ids of all segments up to the checkpoint, in the lane's order
+ * @param count for the progress bar
  */
-record SavedBackfill(StoreId ownStore, long ownCommit, Grant grant, ResumeToken.Partial position, List<Long> segments) {
+record SavedBackfill(
+        StoreId ownStore,
+        long ownCommit,
+        Grant grant,
+        ResumeToken.Partial position,
+        List<Long> segments,
+        DocumentCount count) {
 
     /** The row belongs to the last segment. That must have the greatest id, so that no process reuses one of the ids. */
     SidePut put() {
@@ -37,6 +45,7 @@ record SavedBackfill(StoreId ownStore, long ownCommit, Grant grant, ResumeToken.
         position.write(out);
         out.varint(segments.size());
         segments.forEach(out::varint);
+        out.varint(count.expected()).varint(count.received());
         return new SavedSegment.LaneRow(ownCommit, out.toByteArray()).put(segments.getLast());
     }
 
@@ -53,10 +62,12 @@ record SavedBackfill(StoreId ownStore, long ownCommit, Grant grant, ResumeToken.
         for (int left = in.count(1); left > 0; left--) {
             segments.add(in.varint());
         }
+        DocumentCount count = new DocumentCount(in.varint());
+        count.add(in.varint());
         in.expectEnd();
         Grant grant =
                 new Grant(userId, Permissions.parseWithSets(permissions), Value.Struct.EMPTY, false, 0, Grant.NEVER);
-        return new SavedBackfill(ownStore, row.ownCommit(), grant, position, segments);
+        return new SavedBackfill(ownStore, row.ownCommit(), grant, position, segments, count);
     }
 
     /** Returns whether all segments are there, and the store still has every document on which they may build. */

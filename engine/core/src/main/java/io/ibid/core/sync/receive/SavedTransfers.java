@@ -7,6 +7,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.progress.BackfillCounts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -23,18 +24,20 @@ final class SavedTransfers {
 
     private SavedTransfers() {}
 
-    static SortedMap<StoreId, InterruptedTransfer> load(StagingStorage staging, Published opened) {
+    static SortedMap<StoreId, InterruptedTransfer> load(
+            StagingStorage staging, Published opened, BackfillCounts counts) {
         SortedMap<StoreId, List<SavedSegment>> bySender = new TreeMap<>();
         for (SavedSegment saved : staging.loadSaved()) {
             bySender.computeIfAbsent(saved.sender(), first -> new ArrayList<>()).add(saved);
         }
         SortedMap<StoreId, InterruptedTransfer> transfers = new TreeMap<>();
-        bySender.forEach((sender, rows) -> transfers.put(sender, restore(rows, staging, opened)));
+        bySender.forEach((sender, rows) -> transfers.put(sender, restore(rows, staging, opened, counts)));
         return transfers;
     }
 
     /** @param rows those of one sender, newest first */
-    private static InterruptedTransfer restore(List<SavedSegment> rows, StagingStorage staging, Published opened) {
+    private static InterruptedTransfer restore(
+            List<SavedSegment> rows, StagingStorage staging, Published opened, BackfillCounts counts) {
         PeerKey peer = PeerKey.of(rows.getFirst().peerKey());
         Map<Long, Segment> segments = new LinkedHashMap<>();
         for (SavedSegment saved : rows) {
@@ -58,6 +61,7 @@ final class SavedTransfers {
                     && backfill.isValid(segments, opened)) {
                 grant = backfill.grant();
                 lanes.add(backfill.restore(segments));
+                counts.put(peer, backfill.position().queries(), backfill.count());
             }
         }
         return new InterruptedTransfer(peer, grant, lanes, List.copyOf(segments.values()));

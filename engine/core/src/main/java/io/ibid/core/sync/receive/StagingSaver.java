@@ -9,12 +9,14 @@ import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.progress.BackfillCounts.DocumentCount;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Threshold;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -161,12 +163,19 @@ final class StagingSaver {
         ResumeToken.Partial position = lane.progressAfter(first.getLast(), queries.keysOf(lane.queries()));
         List<SidePut> checkpoint = new ArrayList<>();
         List<Long> ids = first.stream().map(segment -> segment.blocks().id()).toList();
-        boolean isResumable =
-                position.checkpoint() != null && !lane.hasNeededDocuments() && !mustReconcileAgain.getAsBoolean();
+        boolean isResumable = position.checkpoint() != null
+                && !position.queries().isEmpty()
+                && !lane.hasNeededDocuments()
+                && !mustReconcileAgain.getAsBoolean();
         boolean isLong = SyncThreshold.STAGING_SAVE_BYTES.isExceededBy(bytesOf(first) * SHORT_BACKFILL_DIVISOR);
         if (isResumable && isLong && ids.getLast().equals(Collections.max(ids))) {
+            DocumentCount count = Objects.requireNonNullElse(
+                    context.host()
+                            .backfillCounts()
+                            .of(context.remote().peerKey(), position.queries().first()),
+                    new DocumentCount(0));
             checkpoint.add(
-                    new SavedBackfill(ownStore, ownCommit, context.remote().grant(), position, ids).put());
+                    new SavedBackfill(ownStore, ownCommit, context.remote().grant(), position, ids, count).put());
         }
         List<Segment> shares = unsaved.stream().map(Segment::share).toList();
         isSavingBackfill = true;
