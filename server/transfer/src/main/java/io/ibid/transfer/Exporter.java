@@ -3,6 +3,7 @@ package io.ibid.transfer;
 import static io.ibid.core.query.schema.DeclaredSchema.UNDECLARED;
 import static io.ibid.transfer.file.TransferThreshold.EXPORT_REMEMBERED_ATTACHMENTS;
 
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -112,6 +113,7 @@ public final class Exporter {
         }
         Path scratch = folder == null ? Path.of(System.getProperty("java.io.tmpdir")) : folder;
         countForProgress(List.of(collection));
+        FieldShape definition = client.definitionOf(collection);
         try (DocumentWriter writer = switch (format) {
                     case CSV, TSV ->
                         new CsvDocumentWriter(
@@ -131,7 +133,7 @@ public final class Exporter {
             }
             for (TypedDocument document = query.next(); document != null; document = query.next()) {
                 document.types().forEach(this::warnOfLoss);
-                add(writer, document);
+                add(writer, TypedDocument.plain(DeclaredLists.asArrays(document.fields(), definition)));
             }
             requireCollection();
             writer.finish();
@@ -143,6 +145,7 @@ public final class Exporter {
             case COUNTER, PN_COUNTER -> "is a counter, and is written as a plain number";
             case REGISTER -> "is a register, and is written as a plain object, which an import reads as a map";
             case MAP -> "is a map, and is written as a plain object, which an import reads as an attachment token";
+            case LIST -> "is a list, and is written as a plain array";
             case BINARY -> "is binary, and is written as a Base64 text";
             case ATTACHMENT -> "is an attachment, and is written without its content";
         };

@@ -1,5 +1,7 @@
 package io.ibid.transfer;
 
+import io.ibid.core.query.preparation.WriteCheck;
+import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
@@ -9,7 +11,10 @@ import io.ibid.transfer.file.InputFile;
 import io.ibid.transfer.file.Warnings;
 import java.util.function.Consumer;
 
-/** Passes documents on, and warns of top-level fields for which a schema would hide a value or the whole document. */
+/**
+ * Passes documents on, and rejects a value that fails a CHECK, because queries would show it. What the schema hides only
+ * causes a warning, for top-level fields, so that an export of such documents can return.
+ */
 record SchemaCheckedSource(EntrySource source, FieldShape definition, InputFile file, Warnings warnings)
         implements EntrySource {
     @Override
@@ -19,11 +24,23 @@ record SchemaCheckedSource(EntrySource source, FieldShape definition, InputFile 
 
     @Override
     public void read(Consumer<Entry> consumer) {
+        WriteCheck writeCheck = new WriteCheck(file.name().toString(), definition);
         source.read(entry -> {
             if (entry instanceof Entry.Document document) {
+                requireChecks(document, writeCheck);
                 definition.fields().forEach((name, field) -> check(document, name, field));
             }
             consumer.accept(entry);
+        });
+    }
+
+    private void requireChecks(Entry.Document document, WriteCheck writeCheck) {
+        Value.Struct fields = DeclaredLists.asArrays(document.content().fields(), definition);
+        Limits limits = Limits.of(System.currentTimeMillis(), Runtime.getRuntime().maxMemory() / 4);
+        writeCheck.document(fields, WriteCheck.Former.NONE, false, limits, (path, message) -> {
+            if (message.startsWith(path + WriteCheck.FAILS_CHECK)) {
+                throw file.failure(document.line(), message);
+            }
         });
     }
 

@@ -33,6 +33,7 @@ final class TypedSource implements EntrySource {
     private final EntrySource source;
     private final List<Declaration> declarations;
     private final @Nullable AttachmentFolder attachments;
+    private final boolean updatesDocuments;
     private final InputFile file;
     private final Warnings warnings;
 
@@ -43,6 +44,7 @@ final class TypedSource implements EntrySource {
         this.source = source;
         this.declarations = options.declarations();
         this.attachments = options.attachments() == null ? null : new AttachmentFolder(options.attachments());
+        this.updatesDocuments = options.conflict() == ImportOptions.Conflict.UPDATE;
         this.file = file;
         this.warnings = warnings;
         this.unused = new LinkedHashSet<>(declarations);
@@ -53,6 +55,7 @@ final class TypedSource implements EntrySource {
         this.source = plain.source;
         this.declarations = SchemaDeclarations.complete(plain.declarations, definition);
         this.attachments = plain.attachments;
+        this.updatesDocuments = plain.updatesDocuments;
         this.file = plain.file;
         this.warnings = plain.warnings;
         this.unused = plain.unused;
@@ -137,7 +140,7 @@ final class TypedSource implements EntrySource {
             return declaration.path().size() == path.size();
         }
 
-        /** Returns the stored map of a list, which an export has already. */
+        /** Returns the stored map of a list, which an export without the schema has already. */
         private Value storedList(Value value) {
             if (value instanceof Value.Array array) {
                 for (Value element : array.elements()) {
@@ -160,8 +163,25 @@ final class TypedSource implements EntrySource {
         }
 
         private Value convertField(Value given, List<Declaration> matching) {
-            Value value =
-                    matching.stream().anyMatch(each -> endsHere(each) && each.isList()) ? storedList(given) : given;
+            if (matching.stream().noneMatch(each -> endsHere(each) && each.isList())) {
+                return convertStored(given, matching);
+            }
+            Value stored = convertStored(storedList(given), matching);
+            if (!(updatesDocuments && given instanceof Value.Array array && fitsDeclarations(array, matching))) {
+                return stored;
+            }
+            // A map would be merged into the list that exists, beside the elements that the array should replace.
+            addType(TypedDocument.Type.LIST);
+            return StoredList.of((Value.Struct) stored).toArray(element -> element.toValue());
+        }
+
+        /** A statement that declares fields of elements accepts only objects, whereas {@code --declare} skips the others. */
+        private boolean fitsDeclarations(Value.Array list, List<Declaration> matching) {
+            return matching.stream().allMatch(this::endsHere)
+                    || list.elements().stream().map(element -> element instanceof Value.Struct).distinct().count() <= 1;
+        }
+
+        private Value convertStored(Value value, List<Declaration> matching) {
             FieldType declared = declaredType(matching);
             if (value.equals(Value.NULL)) {
                 return value;
@@ -261,8 +281,11 @@ final class TypedSource implements EntrySource {
         }
 
         private void addType(FieldType type) {
-            types.add(new TypedPath(
-                    path.stream().<Value>map(Value::of).toList(), TypedDocument.Type.valueOf(type.name())));
+            addType(TypedDocument.Type.valueOf(type.name()));
+        }
+
+        private void addType(TypedDocument.Type type) {
+            types.add(new TypedPath(path.stream().<Value>map(Value::of).toList(), type));
         }
 
         private String field() {

@@ -45,7 +45,7 @@ class RoundTripTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"f.ibid", "f.json", "f.jsonl", "f.csv"})
-    void a_list_comes_back_with_its_keys_and_positions(String name) {
+    void a_list_comes_back_in_its_order(String name) {
         try (TestDatabase db = new TestDatabase(folder)) {
             db.run("ALTER SYSTEM SET schema = 'COLLECTION a (l LIST); COLLECTION b (l LIST)'");
             db.run(
@@ -53,10 +53,19 @@ class RoundTripTest {
             db.run("UPDATE a SET l = array_move(l, 'x.y', NULL)");
             db.importFile(
                     db.export("a", name), name.endsWith("sv") ? TestDatabase.typed("b") : ImportOptions.into("b"));
-            for (String query :
-                    List.of("SELECT l FROM %s ORDER BY _id", "SELECT l FROM COLLECTION %s (l MAP) ORDER BY _id")) {
-                assertThat(db.run(query.formatted("b"))).hasSize(2).isEqualTo(db.run(query.formatted("a")));
-            }
+            String query = "SELECT l FROM %s ORDER BY _id";
+            assertThat(db.run(query.formatted("b"))).hasSize(2).isEqualTo(db.run(query.formatted("a")));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"f.ibid", "f.json"})
+    void an_undeclared_list_comes_back_with_its_keys_and_positions(String name) {
+        try (TestDatabase db = new TestDatabase(folder)) {
+            db.run("INSERT INTO COLLECTION a (l LIST) DOCUMENTS ({'_id': 1, 'l': [{'_id': 'x.y'}, 'b', [1]]})");
+            db.run("UPDATE COLLECTION a (l LIST) SET l = array_move(l, 'x.y', NULL)");
+            db.importFile(db.export("a", name), ImportOptions.into("b"));
+            assertThat(db.run("SELECT l FROM b")).hasSize(1).isEqualTo(db.run("SELECT l FROM a"));
         }
     }
 

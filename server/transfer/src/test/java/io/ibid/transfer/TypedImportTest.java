@@ -129,6 +129,35 @@ class TypedImportTest {
     }
 
     @Test
+    void an_exported_list_is_an_array_that_replaces_the_stored_list() throws IOException {
+        db.run("ALTER SYSTEM SET schema = 'COLLECTION " + collection + " (l LIST (n COUNTER, sub LIST), tags LIST)'");
+        try {
+            String document = "{'_id':1,'l':[{'_id':'b','n':2,'sub':['x']},{'_id':'a','n':1}],'tags':['p','q']}";
+            db.run("INSERT INTO " + collection + " DOCUMENTS (" + document + ")");
+            String exported = Files.readString(db.export(collection, "lists.jsonl"));
+            assertThat(exported).isEqualTo(document.replace('\'', '"') + "\n");
+            db.run("UPDATE " + collection + " SET l = array_move(l, 'b', NULL), tags = array_append(tags, 'r')");
+
+            importText(exported, null, "--on-conflict=update");
+
+            assertThat(db.run("SELECT * FROM " + collection)).map(Json::write).containsExactly(exported.strip());
+        } finally {
+            db.run("ALTER SYSTEM RESET schema");
+        }
+    }
+
+    @Test
+    void a_value_that_fails_a_check_stops_the_import() {
+        db.run("ALTER SYSTEM SET schema = 'COLLECTION " + collection + " (l LIST (n INTEGER CHECK (n > 0)))'");
+        try {
+            assertThatThrownBy(() -> importText("{'_id':1}\n{'_id':2,'l':[{'_id':'a','n':0}]}", null))
+                    .hasMessageContainingAll("line 2", "fails CHECK (n > 0) with 0", "Nothing was imported");
+        } finally {
+            db.run("ALTER SYSTEM RESET schema");
+        }
+    }
+
+    @Test
     void the_schema_declares_what_the_options_do_not() throws IOException {
         db.run("ALTER SYSTEM SET schema = 'COLLECTION " + collection + " (n COUNTER, own COUNTER, absent COUNTER,"
                 + " at REGISTER (x INTEGER), votes MAP OF COUNTER, l LIST (n COUNTER), title STRING REQUIRED)'");

@@ -22,6 +22,9 @@ import java.util.stream.Stream;
  * @param mergeState the result of the DQL function {@code merge_state}, or MISSING
  */
 public record TypedDocument(Value.Struct fields, List<TypedPath> types, Value mergeState) {
+    /** A path from a stored list to an element has the element's key, and then the name {@code value}. */
+    private static final int ELEMENT_STEPS = 2;
+
     public TypedDocument(Value.Struct fields, List<TypedPath> types) {
         this(fields, types, Value.MISSING);
     }
@@ -40,14 +43,17 @@ public record TypedDocument(Value.Struct fields, List<TypedPath> types, Value me
                         : state);
     }
 
-    /** The constants are the names that {@code field_types} uses. */
+    /** The constants are the names that {@code field_types} uses, except for {@link #LIST}. */
     public enum Type {
         REGISTER,
         MAP,
         COUNTER,
         PN_COUNTER,
         ATTACHMENT,
-        BINARY;
+        BINARY,
+
+        /** An array that an import assigns to a list. The paths into it are those of the map that stores the list. */
+        LIST;
 
         private boolean fits(Value value) {
             return switch (this) {
@@ -56,6 +62,7 @@ public record TypedDocument(Value.Struct fields, List<TypedPath> types, Value me
                 case PN_COUNTER -> value instanceof Value.Int || value instanceof Value.Float;
                 case ATTACHMENT -> AttachmentToken.is(value);
                 case BINARY -> value instanceof Value.Binary || value instanceof Value.Text;
+                case LIST -> false;
             };
         }
     }
@@ -226,12 +233,21 @@ public record TypedDocument(Value.Struct fields, List<TypedPath> types, Value me
                         typed -> ((Value.Text) typed.path().get(depth)).value(), TreeMap::new, Collectors.toList()));
         StringJoiner fields = new StringJoiner(", ", "(", ")").setEmptyValue("");
         byField.forEach((name, inside) -> {
-            String children = declarations(inside, depth + 1);
             StringBuilder field = new StringBuilder();
             Notation.name(field, name);
-            fields.add(field.append(' ')
-                    .append(children.isEmpty() ? inside.getFirst().type() : "MAP " + children));
+            fields.add(field.append(' ').append(definition(inside, depth + 1)));
         });
         return fields.toString();
+    }
+
+    /** Returns the type of a field whose path has {@code depth} names, given the types at that path and below it. */
+    private static String definition(List<TypedPath> types, int depth) {
+        if (types.stream().anyMatch(typed -> typed.type() == Type.LIST && typed.path().size() == depth)) {
+            List<TypedPath> ofElements =
+                    types.stream().filter(typed -> typed.path().size() > depth).toList();
+            return ofElements.isEmpty() ? "LIST" : "LIST OF " + definition(ofElements, depth + ELEMENT_STEPS);
+        }
+        String children = declarations(types, depth);
+        return children.isEmpty() ? types.getFirst().type().name() : "MAP " + children;
     }
 }

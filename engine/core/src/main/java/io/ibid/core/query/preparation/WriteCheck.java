@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * value as it is stored, in which the whole float of an INTEGER has become an integer. Immutable.
  */
 public final class WriteCheck {
+    /** Follows the path in the message of a failed CHECK. */
+    public static final String FAILS_CHECK = " fails CHECK";
+
     private static final int SHOWN_MAX = 80;
 
     private final String collection;
@@ -179,7 +182,7 @@ public final class WriteCheck {
             if (rule.check != null
                     && !rule.check.holds(place.name(), stored, limits)
                     && !(onlyChanges && ValueOrder.TOTAL.compare(place.shown(), stored) == 0)) {
-                report(place, "fails CHECK (" + rule.shape.check() + ") with " + shown(value));
+                violations.report(place.path(), place.path() + FAILS_CHECK + " (" + rule.shape.check() + ") with " + shown(value));
             }
             return stored;
         }
