@@ -51,7 +51,7 @@ final class DittoSyncStatus {
     if (_isLinked) {
       return DittoSyncConnection.online;
     }
-    if (findings.any((finding) => finding['cause'] == 'login_rejected')) {
+    if (findings.any((finding) => const {'login_rejected', 'login_revoked'}.contains(finding['cause']))) {
       return DittoSyncConnection.loginRejected;
     }
     return findings.isEmpty ? DittoSyncConnection.connecting : DittoSyncConnection.offline;

@@ -102,7 +102,7 @@ function connectionOf({ presence, config }: Ditto, findings: SyncFinding[]): Syn
   if (isConnectedToDittoServer || (config.connect.mode !== 'server' && connections.length > 0)) {
     return 'online';
   }
-  if (findings.some(({ cause }) => cause === 'login_rejected')) {
+  if (findings.some(({ cause }) => cause === 'login_rejected' || cause === 'login_revoked')) {
     return 'loginRejected';
   }
   return findings.length > 0 ? 'offline' : 'connecting';

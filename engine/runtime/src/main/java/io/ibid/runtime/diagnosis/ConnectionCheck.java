@@ -220,7 +220,7 @@ final class ConnectionCheck {
             case NO_CREDENTIAL -> new Explanation(Cause.NO_CREDENTIAL, "this peer has no credential");
             case LOGIN_REJECTED -> new Explanation(Cause.LOGIN_REJECTED, "the login is rejected");
             case LOGIN_EXPIRED -> new Explanation(Cause.LOGIN_EXPIRED, "a login has expired");
-            case LOGIN_REVOKED -> new Explanation(Cause.LOGIN_REVOKED, "a login is no longer valid");
+            case LOGIN_REVOKED -> new Explanation(Cause.LOGIN_REVOKED, "a login was revoked");
             case WRONG_CLOCK -> new Explanation(Cause.WRONG_CLOCK, "a wrong clock makes a login look invalid");
             case OTHER_DATABASE -> new Explanation(Cause.OTHER_DATABASE, "the two belong to different databases");
             case OTHER_SYNC_GROUP -> new Explanation(Cause.OTHER_SYNC_GROUP, "the two are in different sync groups");

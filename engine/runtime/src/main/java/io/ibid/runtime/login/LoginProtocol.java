@@ -198,10 +198,13 @@ public final class LoginProtocol {
     }
 
     private static Kind kind(Value body, Kind otherwise) {
-        boolean isUnknownDatabase = body instanceof Value.Struct struct
-                && struct.get("error") instanceof Value.Struct error
-                && error.get("code").equals(Value.of(Logins.UNKNOWN_DATABASE));
-        return isUnknownDatabase ? Kind.OTHER_DATABASE : otherwise;
+        Value code = body instanceof Value.Struct struct && struct.get("error") instanceof Value.Struct error
+                ? error.get("code")
+                : Value.MISSING;
+        if (code.equals(Value.of(Logins.UNKNOWN_DATABASE))) {
+            return Kind.OTHER_DATABASE;
+        }
+        return code.equals(Value.of(Logins.REVOKED)) ? Kind.LOGIN_REVOKED : otherwise;
     }
 
     private static String reason(Value body) {

@@ -43,6 +43,9 @@ public final class Logins {
     /** The {@code error.code} with which a server rejects a login for a database that it does not serve. */
     public static final String UNKNOWN_DATABASE = "unknown-database";
 
+    /** The {@code error.code} with which a server rejects a device that was revoked. */
+    public static final String REVOKED = "revoked";
+
     /** How often a login's age is checked, and how often one is requested while nobody is logged in. */
     public static final long CHECK_INTERVAL_MS = 5_000;
 

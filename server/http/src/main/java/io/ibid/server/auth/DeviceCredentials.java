@@ -3,6 +3,7 @@ package io.ibid.server.auth;
 import static io.ibid.server.threshold.ServerThreshold.LOGIN_LIFE_MS;
 import static io.ibid.server.threshold.ServerThreshold.LOGIN_REQUEST_BYTES;
 
+import java.util.stream.Stream;
 import io.helidon.http.Headers;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
@@ -85,10 +86,10 @@ public final class DeviceCredentials {
      *
      * @param developmentFingerprint see {@link DevelopmentLogins#fingerprint}
      */
-    private record Configuration(IdentityProviders providers, String developmentFingerprint) {
-        static Configuration of(IdentityProviders providers, OpenDatabase database) {
+    private record Configuration(IdentityProviders providers, String developmentFingerprint, ProviderFailures failures) {
+        static Configuration of(IdentityProviders providers, OpenDatabase database, InstantSource clock) {
             byte[] secret = database.deviceKeys().getPrivate().getEncoded();
-            return new Configuration(providers, providers.development().fingerprint(secret));
+            return new Configuration(providers, providers.development().fingerprint(secret), new ProviderFailures(clock));
         }
     }
 
@@ -105,16 +106,17 @@ public final class DeviceCredentials {
         this.tokens = new DeviceTokens(database.databaseId(), database.deviceKeys());
         this.memberships = new Memberships(database, clock);
         this.hold = new RestoreHold(database);
-        this.configuration = Configuration.of(providers, database);
+        this.configuration = Configuration.of(providers, database, clock);
         this.rotation =
                 database.options().server() ? new KeyRotation(database, tokens, providers.requiresCredentials()) : null;
         database.loop().execute(() -> database.engine().database().sync().setMemberships(new SharedSets()));
         if (rotation != null) {
             database.sync().demandToken(providers.development().token());
+            PermissionsDiagnosis permissions =
+                    new PermissionsDiagnosis(database, known, memberships, hold, token -> whyEnded(token) == null);
             database.engine()
                     .diagnosis()
-                    .setServerCheck(new PermissionsDiagnosis(
-                            database, known, memberships, hold, token -> whyEnded(token) == null)::findings);
+                    .setServerCheck(() -> Stream.concat(configuration.failures().findings().stream(), permissions.findings().stream()).toList());
             revokeOutdatedDevelopmentLogins();
         }
     }
@@ -123,7 +125,7 @@ public final class DeviceCredentials {
     public void useProviders(IdentityProviders providers) {
         providersLock.lock();
         try {
-            configuration = Configuration.of(providers, database);
+            configuration = Configuration.of(providers, database, clock);
             Objects.requireNonNull(rotation).setRequiresCredentials(providers.requiresCredentials());
             database.sync().demandToken(providers.development().token());
             revokeOutdatedDevelopmentLogins();
@@ -211,8 +213,7 @@ public final class DeviceCredentials {
         // Read the time first, so that a revocation that is created while the provider decides covers this login.
         long issuedAtMs = clock.millis();
         Configuration used = configuration;
-        Identity identity = used.providers().authenticate(provider, database.databaseId(), token, request);
-
+        Identity identity = authenticate(used, device, provider, token, request);
         long expiresAtMs = clock.millis() + identity.lifetime().toMillis();
         boolean isDevelopment = provider.equals(Logins.DEVELOPMENT);
         Grant grant = identity.grant(issuedAtMs, expiresAtMs).withProvider(isDevelopment ? "" : provider);
@@ -238,6 +239,26 @@ public final class DeviceCredentials {
                 device, wanted.store(), grant, identity.template(), /* clockAheadMs= */ 0, clock.millis()));
         known.addNew(Origin.TOKEN, unsigned.signedBy(generation, false), identity.template());
         return response;
+    }
+
+    private Identity authenticate(Configuration used, PeerKey device, String provider, String token, Headers request)
+            throws LoginException {
+        try {
+            return used.providers().authenticate(provider, database.databaseId(), token, request, used.failures());
+        } catch (LoginException e) {
+            // An operator makes the provider reject a user, and then revokes that user's logins.
+            throw !e.isTemporary() && isLastLoginRevoked(device) ? e.asRevoked() : e;
+        }
+    }
+
+    private boolean isLastLoginRevoked(PeerKey device) {
+        String peerKey = device.toString();
+        return known.newestFirst().stream()
+                .map(KnownLogin::token)
+                .filter(token -> token.peerKey().equals(peerKey))
+                .findFirst()
+                .filter(token -> token.development() == null && isRevoked(token))
+                .isPresent();
     }
 
     /** Stores who writes on the device from now on, since its changes may arrive only through neighbours. */
@@ -334,7 +355,7 @@ public final class DeviceCredentials {
             throw LoginException.rejected(
                     revocation.names(device)
                             ? "this device was revoked, and cannot log in again with its peer key"
-                            : "the user's logins were revoked after this token was issued, or less than a minute before; get a new token");
+                            : "the user's logins were revoked after this token was issued, or less than a minute before; get a new token").asRevoked();
         }
     }
 

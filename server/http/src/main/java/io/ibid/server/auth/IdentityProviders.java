@@ -101,7 +101,7 @@ public final class IdentityProviders {
         return development;
     }
 
-    Identity authenticate(String providerName, String databaseId, String token, Headers request) throws LoginException {
+    Identity authenticate(String providerName, String databaseId, String token, Headers request, ProviderFailures failures) throws LoginException {
         if (providerName.equals(Logins.DEVELOPMENT)) {
             return development.authenticate(token, request);
         }
@@ -113,7 +113,7 @@ public final class IdentityProviders {
                             ? "none (see --auth-webhook and --oidc-issuer)"
                             : String.join(", ", byName.keySet()));
         }
-        return provider.authenticate(databaseId, token);
+        return failures.authenticate(provider, databaseId, token);
     }
 
     /** Returns the providers of OpenID Connect that serve the database. */

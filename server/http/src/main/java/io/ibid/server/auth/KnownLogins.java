@@ -3,6 +3,7 @@ package io.ibid.server.auth;
 import static io.ibid.core.threshold.TransportThreshold.RECENT_LOGINS;
 import static io.ibid.core.threshold.TransportThreshold.RECENT_LOGINS_BYTES;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.membership.Membership;
@@ -130,10 +131,21 @@ final class KnownLogins {
             warnings.add(
                     "the revocation matches no device that this server knows; check the names, values, case and types in its filter");
         }
-
+        if (devices.stream().anyMatch(device -> logsInAgain(device, revocation))) {
+            warnings.add(
+                    "a device with a development login logs in again at once, because it knows the token; revoke its peer key, or change --dev-token");
+        }
         if (!database.revocations().isEnforced()) {
             warnings.add("this server obeys no revocation, because peer_certificate_revocation_check_enabled is false");
         }
         return new RevocationEffect(revocation, matched.size(), warnings);
+    }
+
+    private static boolean logsInAgain(KnownDevice device, Revocation revocation) {
+        Grant login = device.login();
+        return login != null
+                && login.userId().equals(DevelopmentLogins.USER_ID)
+                && revocation.selects(device.key(), login)
+                && !revocation.names(device.key());
     }
 }

@@ -143,12 +143,14 @@ public final class Login {
             if (device != null) {
                 database.open().sync().reportRejectedLogin(exchange.clientAddress(), device, e.failure());
             }
-            if (e.status().equals(Status.SERVICE_UNAVAILABLE_503)) {
+            if (e.isTemporary()) {
                 exchange.response().header(HeaderNames.RETRY_AFTER, RETRY_AFTER_SECONDS);
             }
             Value.Struct.Builder error = error(String.valueOf(e.getMessage()));
             if (e.failure().kind() == ConnectionFailure.Kind.OTHER_DATABASE) {
                 error.put("code", Value.of(Logins.UNKNOWN_DATABASE));
+            } else if (e.failure().kind() == ConnectionFailure.Kind.LOGIN_REVOKED) {
+                error.put("code", Value.of(Logins.REVOKED));
             }
             sendError(exchange, e.status().code(), error.build(), e.clientInfo());
         }

@@ -57,7 +57,17 @@ final class LoginException extends Exception {
 
     /** Returns a temporary failure: nothing was decided about the token, so the device should retry. */
     static LoginException unavailable(String cause) {
-        return new LoginException(Status.SERVICE_UNAVAILABLE_503, cause + "; try again later", Value.NULL);
+        return new LoginException(
+                Status.SERVICE_UNAVAILABLE_503, cause + "; try again later", cause, Value.NULL, Kind.OTHER);
+    }
+
+    /** Returns this rejection for a device that a revocation has barred, or whose last login it has ended. */
+    LoginException asRevoked() {
+        return new LoginException(status, String.valueOf(getMessage()), logMessage, clientInfo, Kind.LOGIN_REVOKED);
+    }
+
+    boolean isTemporary() {
+        return status.equals(Status.SERVICE_UNAVAILABLE_503);
     }
 
     String logMessage() {

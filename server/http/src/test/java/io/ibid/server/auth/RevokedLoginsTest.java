@@ -81,6 +81,34 @@ final class RevokedLoginsTest {
         assertThat(server.call("GET", "/api/v5/auth/revocations", null).body()).contains("\"filter\":\"peerKey = '");
     }
 
+    private String findings() {
+        String body = "{'statement': 'SELECT cause, message FROM system:sync_diagnosis'}";
+        return server.call("POST", "/api/v5/store/execute", body).body();
+    }
+
+    @Test
+    void a_revoked_user_whom_the_provider_rejects_is_diagnosed_as_revoked() throws Exception {
+        lost.jwt(server, "shops", "t");
+        webhook.script = request -> new FakeProvider.Reply(401, "{}");
+        revoke("userID = 'ann'");
+
+        assertThat(lost.logIn(server, "shops", "t").body()).contains("\"code\":\"revoked\"");
+
+        Wait.untilAsserted(() -> assertThat(findings()).contains("login_revoked").doesNotContain("login_rejected"));
+    }
+
+    @Test
+    void a_failing_provider_is_diagnosed_until_it_decides_a_login() throws Exception {
+        webhook.script = request -> new FakeProvider.Reply(500, "");
+        assertThat(lost.logIn(server, "shops", "t").statusCode()).isEqualTo(503);
+        Wait.untilAsserted(() -> assertThat(findings()).contains("provider_failing", "the provider shops", "500"));
+
+        webhook.script = request -> FakeProvider.accept("ann", "north");
+        lost.jwt(server, "shops", "t");
+
+        Wait.untilAsserted(() -> assertThat(findings()).doesNotContain("provider_failing"));
+    }
+
     @Test
     void a_filter_that_spares_one_device_bars_no_other_for_good() throws Exception {
         String ofLost = lost.jwt(server, "shops", "t");
