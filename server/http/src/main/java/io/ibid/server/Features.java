@@ -184,7 +184,8 @@ final class Features {
         });
         verifiers.add((database, credential) -> keys.of(database).verify(credential));
         KeysHandler handler = new KeysHandler(keys, audit, options.clock());
-        routes.add(Route.database(GET, "/api/v5/whoami", WhoAmI.handler(options.extraRoutes())));
+        routes.add(Route.database(
+                GET, "/api/v5/whoami", WhoAmI.handler(options.extraRoutes(), options.archive() != null)));
         routes.add(Route.database(GET, "/api/v5/keys", handler::list));
         routes.add(Route.database(POST, "/api/v5/keys", handler::create));
         routes.add(Route.database(DELETE, "/api/v5/keys/{name}", handler::revoke));

@@ -1,7 +1,7 @@
 package io.ibid.transfer;
 
-import io.ibid.core.query.preparation.WriteCheck;
 import io.ibid.core.query.expression.Limits;
+import io.ibid.core.query.preparation.WriteCheck;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
@@ -36,7 +36,8 @@ record SchemaCheckedSource(EntrySource source, FieldShape definition, InputFile 
 
     private void requireChecks(Entry.Document document, WriteCheck writeCheck) {
         Value.Struct fields = DeclaredLists.asArrays(document.content().fields(), definition);
-        Limits limits = Limits.of(System.currentTimeMillis(), Runtime.getRuntime().maxMemory() / 4);
+        Limits limits =
+                Limits.of(System.currentTimeMillis(), Runtime.getRuntime().maxMemory() / 4);
         writeCheck.document(fields, WriteCheck.Former.NONE, false, limits, (path, message) -> {
             if (message.startsWith(path + WriteCheck.FAILS_CHECK)) {
                 throw file.failure(document.line(), message);

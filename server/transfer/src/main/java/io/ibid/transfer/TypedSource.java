@@ -178,7 +178,11 @@ final class TypedSource implements EntrySource {
         /** A statement that declares fields of elements accepts only objects, whereas {@code --declare} skips the others. */
         private boolean fitsDeclarations(Value.Array list, List<Declaration> matching) {
             return matching.stream().allMatch(this::endsHere)
-                    || list.elements().stream().map(element -> element instanceof Value.Struct).distinct().count() <= 1;
+                    || list.elements().stream()
+                                    .map(element -> element instanceof Value.Struct)
+                                    .distinct()
+                                    .count()
+                            <= 1;
         }
 
         private Value convertStored(Value value, List<Declaration> matching) {

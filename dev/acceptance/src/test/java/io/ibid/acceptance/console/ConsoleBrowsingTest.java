@@ -50,6 +50,10 @@ class ConsoleBrowsingTest {
 
         browser.fill("Filter", "year = = 1" + Keys.ENTER);
         browser.awaitText("expected an expression");
+        browser.screenshot("data-filter-error");
+        browser.fill("Filter", "year =" + Keys.ENTER);
+        browser.awaitText("The filter is incomplete");
+        assertThat(browser.text()).doesNotContain("ORDER BY");
         browser.fill("Filter", "year = 1" + Keys.ENTER);
         browser.awaitText("No document matches");
         data.go("/data/nothing");
@@ -175,7 +179,7 @@ class ConsoleBrowsingTest {
                 const { execute } = await load('api.js');
                 const { toRow } = await load('data/rows.js');
                 const { cursorOf, selectBackwards, selectForwards } = await load('data/statements.js');
-                const read = async (statement) => (await execute(...statement)).items.map(toRow);
+                const read = async (statement) => (await execute(...statement)).items.map((item) => toRow(item));
                 const keys = (rows) => rows.map(({ key }) => key).join();
                 const mistakes = [];
                 for (const sort of ['_id', 'v']) {

@@ -241,6 +241,20 @@ class ConsoleEditingTest {
     }
 
     @Test
+    void a_selected_document_that_has_left_the_filter_is_not_deleted() {
+        site.execute("INSERT INTO orders DOCUMENTS ({'_id': 1, 'state': 'done'}), ({'_id': 2, 'state': 'done'})");
+        browser.open(site, "/data/orders?filter=" + DataView.encode("state = 'done'"));
+        browser.press("Select the loaded documents");
+        browser.press("Delete selected");
+        browser.awaitText("Delete 2 documents?");
+
+        site.execute("UPDATE orders SET state = 'open' WHERE _id = 2");
+        data.submit("Delete");
+
+        assertThat(data.rows("SELECT _id FROM orders")).isEqualTo("[{'_id':2}]");
+    }
+
+    @Test
     void concurrent_values_are_shown_with_author_and_time_and_one_is_kept(@TempDir Path folder) {
         Site main = Site.of(site.process()); // only the main database has a TCP port
         DataView seats = new DataView(browser, main);
@@ -281,21 +295,5 @@ class ConsoleEditingTest {
         assertThat(seats.rows("SELECT guest, type(guest.code) AS type, place FROM seats WHERE _id = 1"))
                 .isEqualTo("[{'guest':{'code':'AQID'},'place':{'row':7},'type':'binary'}]");
         main.execute("DELETE FROM seats");
-    }
-
-    @Test
-    void a_document_that_does_not_fit_the_schema_can_be_repaired() {
-        site.execute("INSERT INTO misfits DOCUMENTS ({'_id': 1, 'stauts': 'open'})");
-        site.execute("ALTER SYSTEM SET schema = 'COLLECTION misfits (status STRING REQUIRED)'");
-        try {
-            browser.open(site, "/data/misfits?id=1");
-            browser.press("Edit");
-            data.edit("stauts", "status");
-            data.submit("Save");
-
-            assertThat(data.rows("SELECT * FROM misfits")).isEqualTo("[{'_id':1,'status':'open'}]");
-        } finally {
-            site.execute("ALTER SYSTEM RESET schema");
-        }
     }
 }

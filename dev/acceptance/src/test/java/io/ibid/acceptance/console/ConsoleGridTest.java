@@ -92,12 +92,12 @@ class ConsoleGridTest {
 
         replace("discarded");
         closeWith(Keys.ESCAPE);
-        keys("4"); // typing begins an edit
-        browser.find(EDITOR + " textarea:focus");
-        keys("2");
+        keys("4");
+        assertThat(browser.findAll(EDITOR)).as("the editor after a stray key").isEmpty();
+        replace("42");
         closeWith(Keys.TAB);
-        replace("1.5" + Keys.ENTER);
-        browser.awaitText("big needs a whole number");
+        replace("many" + Keys.ENTER);
+        browser.awaitText("big needs a number");
         retype("9223372036854775808" + Keys.ENTER);
         browser.awaitText("does not fit into a 64-bit integer");
         browser.assertAccessible();
@@ -160,6 +160,31 @@ class ConsoleGridTest {
         keys("1", Keys.ENTER);
         browser.find(".data-pane");
         assertThat(browser.findAll(EDITOR)).isEmpty();
+    }
+
+    @Test
+    void a_whole_price_takes_a_fraction() {
+        site.execute("INSERT INTO prices DOCUMENTS ({'_id': 1, 'price': 2})");
+        browser.open(site, "/data/prices");
+        data.cell(0, "price").click();
+
+        replace("2.49");
+        closeWith(Keys.ENTER);
+
+        assertThat(data.rows("SELECT price FROM prices")).isEqualTo("[{'price':2.49}]");
+    }
+
+    @Test
+    void the_browser_asks_before_it_drops_the_edit_of_a_cell() {
+        String isReloadAllowed = "return dispatchEvent(new Event('beforeunload', { cancelable: true }))";
+        site.execute("INSERT INTO memos DOCUMENTS ({'_id': 1, 'text': 'old'})");
+        browser.open(site, "/data/memos");
+        data.cell(0, "text").click();
+
+        replace("new");
+        assertThat(browser.script(isReloadAllowed)).isEqualTo(false);
+        closeWith(Keys.ESCAPE);
+        assertThat(browser.script(isReloadAllowed)).isEqualTo(true);
     }
 
     @Test

@@ -54,6 +54,7 @@ class ConsoleStartTest {
                         "Java",
                         "Swift",
                         "Dart",
+                        "Python",
                         "C#",
                         "Go",
                         "Rust",

@@ -22,7 +22,8 @@ public enum Cause {
     DESTINATIONS_HELD("If this server replaces the one that it was restored from, run ibid hold release."),
     PROVIDER_FAILING("Repair the provider, or the server's way to it. Devices then log in by themselves."),
     LOGIN_EXPIRED("Let the device log in again. To stay offline for longer, it needs a login with a longer lifetime."),
-    LOGIN_REVOKED("Nothing, if the revocation was meant. Otherwise let the user log in with a new token; a device that was revoked by its peer key needs a new folder."),
+    LOGIN_REVOKED(
+            "Nothing, if the revocation was meant. Otherwise let the user log in with a new token; a device that was revoked by its peer key needs a new folder."),
     LOGIN_REJECTED(
             "Check the provider and the token with which the device logs in (auth.login, --login, --dev-token)."),
     NO_CREDENTIAL("Give all peers the same key from ibid keygen with --shared-key, or let them log in at a server."),

@@ -50,7 +50,17 @@ final class ConnectProgramsTest {
     Path folder;
 
     @ParameterizedTest
-    @CsvSource({"javascript,npm", "go,go", "dart,dart", "csharp,dotnet", "rust,cargo", "cpp,c++", "c,cc", "swift,bash"})
+    @CsvSource({
+        "javascript,npm",
+        "go,go",
+        "dart,dart",
+        "python,python3",
+        "csharp,dotnet",
+        "rust,cargo",
+        "cpp,c++",
+        "c,cc",
+        "swift,bash"
+    })
     void the_app_syncs_with_a_development_login_and_with_a_provider(String sdk, String tool) throws Exception {
         Programs.require(tool);
         Path release = writePackage(sdk);

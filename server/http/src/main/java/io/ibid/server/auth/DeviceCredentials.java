@@ -3,7 +3,6 @@ package io.ibid.server.auth;
 import static io.ibid.server.threshold.ServerThreshold.LOGIN_LIFE_MS;
 import static io.ibid.server.threshold.ServerThreshold.LOGIN_REQUEST_BYTES;
 
-import java.util.stream.Stream;
 import io.helidon.http.Headers;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
@@ -47,6 +46,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,10 +86,12 @@ public final class DeviceCredentials {
      *
      * @param developmentFingerprint see {@link DevelopmentLogins#fingerprint}
      */
-    private record Configuration(IdentityProviders providers, String developmentFingerprint, ProviderFailures failures) {
+    private record Configuration(
+            IdentityProviders providers, String developmentFingerprint, ProviderFailures failures) {
         static Configuration of(IdentityProviders providers, OpenDatabase database, InstantSource clock) {
             byte[] secret = database.deviceKeys().getPrivate().getEncoded();
-            return new Configuration(providers, providers.development().fingerprint(secret), new ProviderFailures(clock));
+            return new Configuration(
+                    providers, providers.development().fingerprint(secret), new ProviderFailures(clock));
         }
     }
 
@@ -116,7 +118,9 @@ public final class DeviceCredentials {
                     new PermissionsDiagnosis(database, known, memberships, hold, token -> whyEnded(token) == null);
             database.engine()
                     .diagnosis()
-                    .setServerCheck(() -> Stream.concat(configuration.failures().findings().stream(), permissions.findings().stream()).toList());
+                    .setServerCheck(() -> Stream.concat(
+                                    configuration.failures().findings().stream(), permissions.findings().stream())
+                            .toList());
             revokeOutdatedDevelopmentLogins();
         }
     }
@@ -353,9 +357,10 @@ public final class DeviceCredentials {
         Revocation revocation = database.revocations().find(device, authenticated);
         if (revocation != null) {
             throw LoginException.rejected(
-                    revocation.names(device)
-                            ? "this device was revoked, and cannot log in again with its peer key"
-                            : "the user's logins were revoked after this token was issued, or less than a minute before; get a new token").asRevoked();
+                            revocation.names(device)
+                                    ? "this device was revoked, and cannot log in again with its peer key"
+                                    : "the user's logins were revoked after this token was issued, or less than a minute before; get a new token")
+                    .asRevoked();
         }
     }
 

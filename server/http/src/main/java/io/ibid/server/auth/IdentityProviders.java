@@ -101,7 +101,9 @@ public final class IdentityProviders {
         return development;
     }
 
-    Identity authenticate(String providerName, String databaseId, String token, Headers request, ProviderFailures failures) throws LoginException {
+    Identity authenticate(
+            String providerName, String databaseId, String token, Headers request, ProviderFailures failures)
+            throws LoginException {
         if (providerName.equals(Logins.DEVELOPMENT)) {
             return development.authenticate(token, request);
         }

@@ -20,13 +20,13 @@ public final class WhoAmI {
      *
      * @param extraRoutes the routes that the embedding program has added to the server's own
      */
-    public static Route.Handler handler(List<Route> extraRoutes) {
+    public static Route.Handler handler(List<Route> extraRoutes, boolean hasArchive) {
         boolean isRadioDemo =
                 extraRoutes.stream().anyMatch(route -> route.path().equals("/api/v5/demo/cabin"));
-        return exchange -> send(exchange, isRadioDemo);
+        return exchange -> send(exchange, isRadioDemo, hasArchive);
     }
 
-    private static void send(Exchange exchange, boolean isRadioDemo) {
+    private static void send(Exchange exchange, boolean isRadioDemo, boolean hasArchive) {
         Principal principal = exchange.principal();
         OpenDatabase database = exchange.database().open();
         FilledSets sets = principal.sets() == null ? null : principal.sets().filled();
@@ -48,6 +48,7 @@ public final class WhoAmI {
                         .put("database", Value.of(database.databaseId()))
                         .put("isDatabaseInPath", Value.of(exchange.hasDatabaseInPath()))
                         .put("kind", Value.of(database.options().server() ? "server" : "peer"))
+                        .put("hasArchive", Value.of(hasArchive))
                         .put("peerKey", Value.of(database.peerKey()))
                         .put("version", Value.of(Release.VERSION))
                         .put("isRadioDemo", isRadioDemo ? Value.TRUE : Value.MISSING)

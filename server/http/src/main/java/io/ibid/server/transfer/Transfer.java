@@ -63,7 +63,8 @@ public final class Transfer {
 
     /** Returns null unless the schema declares the collection, and the caller may read or write in it. */
     public @Nullable FieldShape definitionOf(String collection) {
-        return principal.permissions().mayReadSome(collection) || principal.permissions().mayWriteSome(collection)
+        return principal.permissions().mayReadSome(collection)
+                        || principal.permissions().mayWriteSome(collection)
                 ? database.schema().collections().get(collection)
                 : null;
     }

@@ -1733,6 +1733,7 @@ components:
         permissions: {type: object, description: What it may read and write.}
         hasFurtherPermissions: {type: boolean, description: Present if the sets have more values than `permissions` lists.}
         maxAttachmentBytes: {type: integer, format: int64, description: The limit of an upload.}
+        hasArchive: {type: boolean, description: 'Whether the server keeps an archive, which an undo needs.'}
         isRadioDemo: {type: boolean, description: Only `ibid demo --radio` sends it.}
         isDatabaseInPath: {type: boolean, description: Whether the path that reached the server begins with the database's id.}
         kind: {type: string, enum: [server, peer]}

@@ -60,6 +60,7 @@ export const fieldOf = (object, name) => (Object.hasOwn(object, name) ? object[n
 
 /** Deep equality, in which the order of an object's fields does not count, and 1 differs from 1.0. */
 export function isEqual(a, b) {
+  if (a === b) return true;
   const type = typeOf(a);
   if (type !== typeOf(b)) return false;
   if (type === 'number') return String(a) === String(b);

@@ -15,6 +15,7 @@ import { createStore } from './store.js';
  * @property {string} database
  * @property {boolean} isDatabaseInPath
  * @property {'server'|'peer'} kind
+ * @property {boolean} hasArchive
  * @property {string} peerKey
  * @property {string} version
  * @property {boolean} [isRadioDemo]

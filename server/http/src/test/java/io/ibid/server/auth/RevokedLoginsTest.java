@@ -94,7 +94,8 @@ final class RevokedLoginsTest {
 
         assertThat(lost.logIn(server, "shops", "t").body()).contains("\"code\":\"revoked\"");
 
-        Wait.untilAsserted(() -> assertThat(findings()).contains("login_revoked").doesNotContain("login_rejected"));
+        Wait.untilAsserted(
+                () -> assertThat(findings()).contains("login_revoked").doesNotContain("login_rejected"));
     }
 
     @Test

@@ -242,7 +242,8 @@ public record TypedDocument(Value.Struct fields, List<TypedPath> types, Value me
 
     /** Returns the type of a field whose path has {@code depth} names, given the types at that path and below it. */
     private static String definition(List<TypedPath> types, int depth) {
-        if (types.stream().anyMatch(typed -> typed.type() == Type.LIST && typed.path().size() == depth)) {
+        if (types.stream()
+                .anyMatch(typed -> typed.type() == Type.LIST && typed.path().size() == depth)) {
             List<TypedPath> ofElements =
                     types.stream().filter(typed -> typed.path().size() > depth).toList();
             return ofElements.isEmpty() ? "LIST" : "LIST OF " + definition(ofElements, depth + ELEMENT_STEPS);

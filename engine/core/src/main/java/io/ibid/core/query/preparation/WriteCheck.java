@@ -182,7 +182,9 @@ public final class WriteCheck {
             if (rule.check != null
                     && !rule.check.holds(place.name(), stored, limits)
                     && !(onlyChanges && ValueOrder.TOTAL.compare(place.shown(), stored) == 0)) {
-                violations.report(place.path(), place.path() + FAILS_CHECK + " (" + rule.shape.check() + ") with " + shown(value));
+                violations.report(
+                        place.path(),
+                        place.path() + FAILS_CHECK + " (" + rule.shape.check() + ") with " + shown(value));
             }
             return stored;
         }

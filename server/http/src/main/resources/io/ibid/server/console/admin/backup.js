@@ -5,6 +5,7 @@ import { useAction } from '../hooks.js';
 import { html } from '../html.js';
 import { can, identity, serverUrl } from '../session.js';
 import { Button, Card, CodeBlock, confirm, ErrorNotice, Page, Segmented, toast } from '../ui/index.js';
+import { HoldCard } from './hold.js';
 
 function Erasure() {
   async function erase() {
@@ -46,6 +47,7 @@ export function Backup() {
   const url = scope === 'database' ? location.origin + location.pathname : serverUrl().href;
   return html`
     <${Page} title="Backup" description="A consistent copy of documents, attachments and keys. Reads and writes continue while it is made.">
+      <${HoldCard} />
       <${Card} title="Download a backup" description="The file holds secrets, and is encrypted only if the server is. Stay on this page until it is complete.">
         <div class="stack">
           <div class="row">

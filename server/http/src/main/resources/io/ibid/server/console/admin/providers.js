@@ -1,11 +1,14 @@
 import { request } from '../api.js';
 import { plural } from '../format.js';
-import { useLoad } from '../hooks.js';
+import { useLoad, useQuery } from '../hooks.js';
 import { html } from '../html.js';
-import { Badge, Card, CodeBlock, Empty, JsonTree, Loaded, Notice, Page, Properties } from '../ui/index.js';
+import { Badge, Card, CodeBlock, Empty, ErrorNotice, JsonTree, Loaded, Notice, Page, Properties } from '../ui/index.js';
 
 const TYPES = { webhook: 'Webhook', oidc: 'OpenID Connect', development: 'Development' };
 const SOURCES = { server: 'From the server', database: 'Only this database' };
+
+const FAILURES = "SELECT * FROM system:sync_diagnosis WHERE cause = 'provider_failing'";
+const FAILURES_EVERY_MS = 5000;
 
 const WEBHOOK_COMMAND = 'ibid providers set NAME --auth-webhook https://auth.example.com/ibid --webhook-secret-file FILE --database ID --url URL';
 const OIDC_COMMAND = 'ibid providers set NAME --oidc-issuer https://id.example.com --oidc-audience AUDIENCE --oidc-permissions FILE --database ID --url URL';
@@ -40,8 +43,11 @@ function ProviderList({ providers }) {
 
 export function Providers() {
   const resource = useLoad(async (signal) => (await request('api/v5/auth/providers', { signal })).providers, []);
+  const failures = useQuery(FAILURES, {}, { everyMs: FAILURES_EVERY_MS });
   return html`
     <${Page} title="Login providers" description="A provider decides who a device's user is, and which documents the device may read and write.">
+      <${ErrorNotice} error=${failures.error} />
+      ${failures.data?.map(({ _id, message, remedy }) => html`<${Notice} key=${_id} tone="danger" title=${message}>${remedy}<//>`)}
       <${Loaded} resource=${resource}>${(providers) => html`<${ProviderList} providers=${providers} />`}<//>
       <${Card} title="Add a provider" description="The operator adds one with these commands. A database other than the main one then no longer uses the server's providers.">
         <div class="stack">

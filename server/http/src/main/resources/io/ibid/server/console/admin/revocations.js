@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { request } from '../api.js';
+import { plural } from '../format.js';
 import { useLoad } from '../hooks.js';
 import { html } from '../html.js';
 import { identity } from '../session.js';
@@ -7,6 +8,9 @@ import { Button, Empty, FormDialog, JsonValue, Notice, Page, Segmented, TextFiel
 import { Age, ResourceTable } from './parts.js';
 
 const PATH = 'api/v5/auth/revocations';
+
+/** The user of all development logins. */
+const DEVELOPMENT_USER = 'development';
 
 const TARGETS = [
   { id: 'user', label: 'One user' },
@@ -16,27 +20,29 @@ const TARGETS = [
 
 /** `user`, `peerKey` and `reason` fill the fields. `children` are shown while a user is chosen. */
 export function NewRevocation({ onCreated, onClose, children, ...initial }) {
-  const [target, setTarget] = useState('user');
+  const [target, setTarget] = useState(initial.user === DEVELOPMENT_USER ? 'device' : 'user');
   const [user, setUser] = useState(initial.user ?? '');
   const [peerKey, setPeerKey] = useState(initial.peerKey ?? '');
   const [filter, setFilter] = useState('');
   const [reason, setReason] = useState(initial.reason ?? '');
+  const isFutile = target === 'user' && user === DEVELOPMENT_USER;
+  const userError = isFutile ? 'A device with the development token logs in again at once. Revoke one device, or change --dev-token.' : undefined;
   async function create() {
     const conditions = {
       user: { filter: 'userID = :user', args: { user } },
       device: { filter: 'peerKey = :peerKey', args: { peerKey: peerKey.trim() } },
       condition: { filter },
     };
-    const { matchedDevices, warnings = [] } = await request(PATH, { body: { ...conditions[target], reason } });
-    if (matchedDevices !== 0) toast(matchedDevices ? `Revoked the logins of ${matchedDevices} known ${matchedDevices === 1 ? 'device' : 'devices'}` : 'Revoked the logins');
+    const { matchedDevices, warnings } = await request(PATH, { body: { ...conditions[target], reason } });
+    if (warnings.length === 0) toast(`Revoked the logins of ${plural(matchedDevices, 'known device')}`);
     warnings.forEach((warning) => toastError({ message: `Warning: ${warning}` }));
     onCreated?.();
   }
   return html`
-    <${FormDialog} title="Revoke logins" action="Revoke" danger onSubmit=${create} onClose=${onClose}>
+    <${FormDialog} title="Revoke logins" action="Revoke" danger disabled=${isFutile} onSubmit=${create} onClose=${onClose}>
       <${Segmented} label="Whose logins" items=${TARGETS} value=${target} onChange=${setTarget} />
       ${target === 'user' && children}
-      ${target === 'user' && html`<${TextField} label="User id" required autofocus value=${user} onChange=${setUser} />`}
+      ${target === 'user' && html`<${TextField} label="User id" required autofocus error=${userError} value=${user} onChange=${setUser} />`}
       ${target === 'device' && html`<${TextField} label="Peer key" mono required value=${peerKey} onChange=${setPeerKey} />`}
       ${target === 'condition' &&
       html`<${TextField} label="Condition" hint="DQL on userID, identityServiceMetadata, provider and peerKey." placeholder="identityServiceMetadata.shop = 'north'" mono required value=${filter} onChange=${setFilter} />`}

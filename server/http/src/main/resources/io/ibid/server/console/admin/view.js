@@ -15,6 +15,7 @@ import { Permissions } from './permissions.js';
 import { Providers } from './providers.js';
 import { Revocations } from './revocations.js';
 import { Settings } from './settings.js';
+import { Undo } from './undo.js';
 
 /** The pages by group, each with the least role that may see it. */
 const GROUPS = {
@@ -22,6 +23,7 @@ const GROUPS = {
     { id: 'monitoring', title: 'Monitoring', icon: 'activity', role: 'read', component: Monitoring },
     { id: 'cluster', title: 'Cluster', icon: 'server', role: 'operator', component: Cluster },
     { id: 'audit', title: 'Audit log', icon: 'list', role: 'admin', component: Audit },
+    { id: 'undo', title: 'Undo', icon: 'undo', role: 'admin', component: Undo },
     { id: 'backup', title: 'Backup', icon: 'archive', role: 'admin', component: Backup },
     { id: 'feeds', title: 'Change feeds', icon: 'plug', role: 'admin', component: Feeds },
     { id: 'connectors', title: 'PostgreSQL', icon: 'table', role: 'admin', component: Connectors },

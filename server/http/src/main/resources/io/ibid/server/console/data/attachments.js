@@ -100,7 +100,7 @@ export function AttachDialog({ collection, opened, onClose }) {
   const isReplacement = hiddenType(opened, [field]) === 'ATTACHMENT';
   const isTaken = !isReplacement && fieldOf(opened.document, field) !== undefined;
   async function attach() {
-    await saveChanges(collection, opened.key, [{ kind: 'set', path: [field], type: 'ATTACHMENT', value: await uploadAttachment(file) }]);
+    await saveChanges(collection, opened, [{ kind: 'set', path: [field], type: 'ATTACHMENT', value: await uploadAttachment(file) }]);
     toast(`Attached ${file.name}`);
   }
   return html`

@@ -4,6 +4,7 @@ import { fieldOf, isEqual } from '../json.js';
 import { Button, JsonValue, toastError } from '../ui/index.js';
 import { cellTypeOf } from './cell-types.js';
 import { changesOf } from './changes.js';
+import { useLeaveGuard } from './leave-guard.js';
 import { saveChanges } from './writes.js';
 
 /**
@@ -11,20 +12,21 @@ import { saveChanges } from './writes.js';
  *
  * @param {object} props
  * @param {import('./rows.js').Row} props.row as it is now; the edit is compared with the row of the first render
- * @param {string} [props.typed] replaces the value's text
  * @param {function(number)} props.onClose gets by how many columns the focus should move
  */
-export function CellEditor({ collection, row, rows, name, typed, onClose }) {
+export function CellEditor({ collection, row, rows, name, onClose }) {
   const [opened] = useState(row);
   const [type] = useState(() => cellTypeOf(row, name, rows));
   const [problem, setProblem] = useState(null);
   const [isSaving, setSaving] = useState(false);
+  const [isDirty, setDirty] = useState(false);
   const [box, input] = [useRef(), useRef()];
   /** Whether the text is being saved, or was saved or discarded. */
   const isSettled = useRef(false);
   const latest = useRef();
   latest.current = row;
   const noteId = useId();
+  useLeaveGuard(isDirty, () => setProblem('Save or discard this change first.'));
 
   function finish(step = 0) {
     isSettled.current = true;
@@ -52,7 +54,7 @@ export function CellEditor({ collection, row, rows, name, typed, onClose }) {
       const text = input.current.value;
       const changes = text === type.text ? [] : changesOf(type.row, { ...type.row.document, [name]: type.read(text) }, latest.current);
       setSaving(true);
-      if (changes.length > 0) await saveChanges(collection, opened.key, changes);
+      if (changes.length > 0) await saveChanges(collection, opened, changes);
       finish(step);
     } catch (error) {
       fail(error, step);
@@ -62,9 +64,9 @@ export function CellEditor({ collection, row, rows, name, typed, onClose }) {
   // A blur does not save: it also happens when another window opens, or when a change from elsewhere moves the row.
   useLayoutEffect(() => {
     const field = input.current;
-    field.value = typed ?? type.text;
+    field.value = type.text;
     field.focus({ preventScroll: true });
-    if (typed === undefined && !type.text.includes('\n')) field.select();
+    if (!type.text.includes('\n')) field.select();
     box.current.scrollIntoView({ block: 'nearest', inline: 'nearest' });
     const saveIfOutside = (event) => box.current.contains(event.target) || save();
     addEventListener('pointerdown', saveIfOutside);
@@ -73,6 +75,11 @@ export function CellEditor({ collection, row, rows, name, typed, onClose }) {
       if (!isSettled.current && field.value !== type.text) toastError(new Error(`The change of ${name} was not saved.`));
     };
   }, []);
+
+  function onInput() {
+    setProblem(null);
+    setDirty(input.current.value !== type.text);
+  }
 
   function onKeyDown(event) {
     event.stopPropagation();
@@ -94,7 +101,7 @@ export function CellEditor({ collection, row, rows, name, typed, onClose }) {
         autocapitalize="off"
         spellcheck=${false}
         readonly=${isSaving}
-        onInput=${() => setProblem(null)}
+        onInput=${onInput}
       />
       <div class="data-cell-note">
         <p id=${noteId} class=${problem ? 'field-error' : 'field-hint'} role="status">

@@ -1,9 +1,10 @@
-// Converts a cell's value to editable text and back. A value keeps its type: only the document editor can change a
-// type.
-import { fieldOf, Float, stringify } from '../json.js';
+// Converts a cell's value to editable text and back. The schema decides the type, and otherwise a value keeps its
+// type: only the document editor can change it.
+import { fieldOf, Float, stringify, typeOf } from '../json.js';
 import { parseStorable, typeNameOf } from './changes.js';
 import { typeName } from './fields.js';
 import { hiddenType, pathText } from './rows.js';
+import { outlineAt } from './schema.js';
 
 /**
  * @typedef {object} CellType
@@ -13,8 +14,12 @@ import { hiddenType, pathText } from './rows.js';
  * @property {function(string): *} read throws for a text of another type
  */
 
-const NEEDS = { integer: 'a whole number', float: 'a number', boolean: 'true or false', array: 'a JSON array', object: 'a JSON object', string: 'a string in quotes' };
-const HINTS = { integer: 'Integer', float: 'Float', boolean: 'true or false', array: 'JSON array', object: 'JSON object', string: 'Text', BINARY: 'Binary, as Base64' };
+const NEEDS = { integer: 'a number', float: 'a number', boolean: 'true or false', array: 'a JSON array', object: 'a JSON object', string: 'a string in quotes' };
+const HINTS = { integer: 'Number', float: 'Float', boolean: 'true or false', array: 'JSON array', object: 'JSON object', string: 'Text', BINARY: 'Binary, as Base64', LIST: 'List, as a JSON array' };
+
+/** The hints for the declared types whose text is JSON. The server checks the value. */
+const DECLARED_HINTS = { INTEGER: 'Whole number', NUMBER: 'Number', BOOLEAN: 'true or false', ARRAY: 'JSON array', LIST: HINTS.LIST, MAP: 'JSON object', OBJECT: 'JSON object' };
+const COUNTER_HINT = 'Counter: incremented by the difference';
 const COUNTERS = ['COUNTER', 'PN_COUNTER'];
 
 const asFloat = (value) => (typeNameOf(value) === 'integer' ? new Float(Number(value)) : value);
@@ -33,7 +38,7 @@ function keepTypes(before, after, path) {
   if ((before ?? null) === null) return after;
   const type = typeNameOf(before);
   const value = type === 'float' ? asFloat(after) : after;
-  if (typeNameOf(value) !== type) throw new Error(`${pathText(path)} needs ${NEEDS[type]}. To change its type, edit the document.`);
+  if (typeOf(value) !== typeOf(before)) throw new Error(`${pathText(path)} needs ${NEEDS[type]}. To change its type, edit the document.`);
   const inner = (step, each) => keepTypes(fieldOf(before, step), each, [...path, step]);
   if (type === 'object') return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, inner(name, each)]));
   return type === 'array' && value.length === before.length ? value.map((each, index) => inner(index, each)) : value;
@@ -57,11 +62,17 @@ function typeOfEmptyCell(row, name, rows) {
 /** @returns {CellType} of the field `name` of `row`, which is one of `rows` */
 export function cellTypeOf(row, name, rows) {
   const value = fieldOf(row.document, name) ?? null;
+  const declared = outlineAt(row.outline, [name])?.type;
+  const json = value === null ? '' : stringify(value, 2);
+  if (declared === 'STRING' && typeof value !== 'string') return { row, hint: 'Text', text: json, read: (text) => text };
+  if (DECLARED_HINTS[declared]) return { row, hint: DECLARED_HINTS[declared], text: json, read: jsonOrText };
+  if (COUNTERS.includes(declared)) return { row, hint: COUNTER_HINT, text: json, read: jsonOrText };
   if (value === null) return typeOfEmptyCell(row, name, rows);
   const type = typeNameOf(value);
   const hidden = hiddenType(row, [name]);
-  const hint = COUNTERS.includes(hidden) ? 'Counter: incremented by the difference' : (HINTS[hidden] ?? HINTS[type]);
-  if (type !== 'string') return { row, hint, text: stringify(value, 2), read: (text) => keepTypes(value, jsonOrText(text), [name]) };
+  const hint = COUNTERS.includes(hidden) ? COUNTER_HINT : (HINTS[hidden] ?? HINTS[type]);
+  if (hidden === 'LIST') return { row, hint, text: json, read: jsonOrText };
+  if (type !== 'string') return { row, hint, text: json, read: (text) => keepTypes(value, jsonOrText(text), [name]) };
   if (!value.includes('\r')) return { row, hint, text: value, read: (text) => text };
   // A text box would turn the carriage returns into line feeds.
   return { row, hint: 'Text, as JSON', text: stringify(value), read: (text) => keepTypes(value, parseStorable(text), [name]) };

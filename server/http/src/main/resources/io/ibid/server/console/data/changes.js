@@ -1,20 +1,24 @@
 // Finds the fields that an edit has changed, and how each must be written to keep its type.
 import { fieldOf, Float, isEqual, parse, typeOf } from '../json.js';
 import { binaryPaths, hiddenType, isObject, pathText, valueAt } from './rows.js';
+import { declaredType } from './schema.js';
 
 /**
  * @typedef {object} Change
- * @property {'set'|'remove'|'increment'} kind
+ * @property {'set'|'remove'|'increment'|'merge'} kind a merge repeats the edits of a list in the stored list
  * @property {string[]} path
  * @property {*} [value] the new value, or the amount of an increment
- * @property {*} [from] the count to which an increment is meant to be added
+ * @property {*} [from] the count to which an increment is meant to be added, or the list that was edited
+ * @property {import('./rows.js').Path[]} [fromBinary] the binary values in `from`
  * @property {import('./rows.js').Path[]} [binary] the binary values in `value`
  * @property {string} [type] the type to declare; without it the database chooses
+ * @property {string} [removedType] the stored type of a field that is removed
  * @property {string} [replacedType] the field's old type, which must be removed or else stays hidden behind the new one
  */
 
 const BASE64 = /^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
+const isCounter = (type) => type === 'COUNTER' || type === 'PN_COUNTER';
 const isInteger = (value) => typeof value === 'bigint' || Number.isInteger(value);
 
 /** Like `typeOf`, but distinguishes integers from floats. */
@@ -65,15 +69,36 @@ function binaryAfterEdit(row, path, before, after) {
   return [...kept, ...edited];
 }
 
+/** Returns `before` with the latest count of each counter that was edited, so that a merge ends at the typed number. */
+function withLatestCounts(row, path, before, after, latest) {
+  if (isEqual(before, after)) return before;
+  if (isCounter(hiddenType(row, path))) return typeOf(latest) === 'number' ? latest : before;
+  if ([before, after, latest].every(isObject)) {
+    const inner = (name) => withLatestCounts(row, [...path, name], fieldOf(before, name), fieldOf(after, name), fieldOf(latest, name));
+    return Object.fromEntries(Object.keys(before).map((name) => [name, inner(name)]));
+  }
+  if (![before, after, latest].every(Array.isArray)) return before;
+  const [edited, newest] = [after, latest].map((list) => new Map(list.filter((each) => each?._id).map((each) => [each._id, each])));
+  return before.map((each, index) => withLatestCounts(row, [...path, index], each, edited.get(each?._id), newest.get(each?._id)));
+}
+
+function merge(row, latest, path, before, after) {
+  const from = withLatestCounts(row, path, before, after, valueAt(latest.document, path));
+  return { kind: 'merge', path, type: 'LIST', from, fromBinary: binaryPaths(row, path), value: after, binary: binaryAfterEdit(row, path, before, after) };
+}
+
 function changesOfField(row, latest, path, before, after) {
   if (isEqual(before, after)) return [];
-  if (after === undefined) return [{ kind: 'remove', path }];
-  if (before === undefined) return [{ kind: 'set', path, value: after }];
   const type = hiddenType(row, path) ?? (isObject(before) ? 'MAP' : 'REGISTER');
-  if (type === 'COUNTER' || type === 'PN_COUNTER') {
+  if (after === undefined) return [{ kind: 'remove', path, removedType: type }];
+  const declared = declaredType(row.outline, path);
+  const isCountable = before === undefined || typeOf(before) === 'number';
+  if (isCounter(declared ?? type) && isCountable && !(declared && after === null)) {
     const count = valueAt(latest.document, path);
-    return [increment(path, type, typeOf(count) === 'number' ? count : 0, after)];
+    return [increment(path, declared ?? type, typeOf(count) === 'number' ? count : 0, after)];
   }
+  if (before === undefined || (declared && declared !== type)) return [{ kind: 'set', path, value: after }];
+  if (type === 'LIST') return [Array.isArray(after) ? merge(row, latest, path, before, after) : { kind: 'set', path, value: after, replacedType: 'MAP' }];
   // A device may have made a counter of the number meanwhile, which a declared register would hide.
   if (typeOf(before) === 'number' && typeOf(after) === 'number') return [{ kind: 'set', path, value: after }];
   if (type !== 'MAP' && type !== 'ATTACHMENT') {

@@ -4,12 +4,13 @@ import { html } from '../html.js';
 import { stringify } from '../json.js';
 import { setParams } from '../router.js';
 import { can, identity } from '../session.js';
-import { Button, Empty, SearchField, Segmented, Switch, TextField, Workspace } from '../ui/index.js';
+import { Button, Empty, Loaded, SearchField, Segmented, Switch, TextField, Workspace } from '../ui/index.js';
 import { DocumentPane } from './document-pane.js';
 import { Documents } from './documents.js';
 import { InsertDialog } from './editor.js';
 import { ExportDialog } from './export.js';
 import { ImportDialog } from './import.js';
+import { useOutline } from './schema.js';
 
 const FORMS = [
   { id: 'table', label: 'Table', icon: 'table' },
@@ -54,6 +55,7 @@ export function NoDocuments({ title, onOpen }) {
 
 export function Collection({ collection, params, onOpen }) {
   const selection = selectionOf(collection, params);
+  const declared = useOutline(collection);
   const typed = params.search ?? '';
   const open = (dialog) => onOpen(dialog, { ...selection, search: typed.trim() ? { text: typed } : null });
   const toolbar = html`
@@ -68,13 +70,16 @@ export function Collection({ collection, params, onOpen }) {
     </div>
   `;
   const empty = html`<${NoDocuments} title="This collection has no documents" onOpen=${open} />`;
+  const show = (outline) => html`
+    <div class="data-collection">
+      <${Documents} key=${stringify([selection, params.as ?? ''])} ...${{ selection, outline, typed, params, empty }} />
+      ${params.id && html`<${DocumentPane} key=${params.id} ...${{ collection, outline }} documentKey=${params.id} />`}
+    </div>
+  `;
   return html`
     <${Workspace} title=${collection} toolbar=${toolbar}>
       <${Filter} ...${{ selection, typed }} />
-      <div class="data-collection">
-        <${Documents} key=${stringify([selection, params.as ?? ''])} ...${{ selection, typed, params, empty }} />
-        ${params.id && html`<${DocumentPane} key=${params.id} collection=${collection} documentKey=${params.id} />`}
-      </div>
+      <${Loaded} resource=${declared}>${show}<//>
     <//>
   `;
 }

@@ -90,13 +90,13 @@ export function Conflicts({ collection, row }) {
       title: 'Keep this value?',
       message: html`Every device gets <code><${JsonValue} value=${chosen.value} limit=${40} /></code> for <code>${field}</code>. The other values are discarded.`,
       action: 'Keep this value',
-      onConfirm: () => chooseValue(collection, row.key, conflict, chosen),
+      onConfirm: () => chooseValue(collection, row, conflict, chosen),
     });
     if (isKept) toast(`Resolved the conflict in ${field}`);
   }
   return row.conflicts.map(
     (conflict) => html`
-      <section key=${stringify(conflict.path)} class="data-conflict">
+      <section key=${stringify(conflict.storedPath)} class="data-conflict">
         <h3><${Icon} name="conflict" size=${14} /><code class="truncate">${pathText(conflict.path)}</code><span class="nowrap">has ${conflict.values.length} concurrent values</span></h3>
         <${ConcurrentValues} values=${conflict.values} authorName=${authorName} onChoose=${can('write') && ((chosen) => choose(conflict, chosen))} />
       </section>

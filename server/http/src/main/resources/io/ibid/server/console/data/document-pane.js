@@ -38,9 +38,9 @@ function Contents({ collection, row }) {
   `;
 }
 
-export function DocumentPane({ collection, documentKey }) {
+export function DocumentPane({ collection, outline, documentKey }) {
   const found = useLiveQuery(...selectDocument(collection, documentKey));
-  const row = found.data?.map(toRow)[0];
+  const row = found.data?.map((item) => toRow(item, outline))[0];
   const [dialog, setDialog] = useState(null);
   const pane = usePaneFocus();
   const open = (Component) => setDialog({ Component, opened: row });
@@ -61,7 +61,7 @@ export function DocumentPane({ collection, documentKey }) {
           <${Button} small icon="edit" onClick=${() => open(EditDialog)}>Edit<//>
           <${Button} small icon="paperclip" onClick=${() => open(AttachDialog)}>Attach a file<//>
           <span class="grow" />
-          <${Button} small icon="trash" onClick=${async () => (await confirmDeletion(collection, [row.key])) && close()}>Delete<//>
+          <${Button} small icon="trash" onClick=${async () => (await confirmDeletion({ collection }, [row.key])) && close()}>Delete<//>
         </footer>
       `}
     </aside>

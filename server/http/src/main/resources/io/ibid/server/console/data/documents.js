@@ -15,7 +15,7 @@ import { useRowWindow } from './row-window.js';
 import { decodeKey, idText, pathText } from './rows.js';
 import { Scroller } from './scroller.js';
 import { useSearch } from './search.js';
-import { conditionOf } from './statements.js';
+import { conditionOf, describeFilterError } from './statements.js';
 import { deleteDocuments } from './writes.js';
 
 const COUNT_EVERY_MS = 1000;
@@ -66,30 +66,42 @@ function SearchAdvice({ collection, search, count, onCreated }) {
   `;
 }
 
-/** Returns the `marks` of row-views.js. A new search clears them, so that nobody deletes a document that it has hidden. */
-function useMarks(search) {
+/** Returns the `marks` of row-views.js. A new search clears them, and a document loses its mark if the page has all documents but that one. */
+function useMarks(search, page) {
   const [keys, setKeys] = useState(new Set());
   useEffect(() => setKeys((old) => (old.size > 0 ? new Set() : old)), [search]);
+  useEffect(() => {
+    if (page?.isFirst && page.isLast) setKeys((old) => (old.size > 0 ? new Set(page.rows.map(({ key }) => key).filter((key) => old.has(key))) : old));
+  }, [page]);
   const set = (changed, isMarked) => setKeys((old) => new Set(isMarked ? [...old, ...changed] : [...old].filter((key) => !changed.includes(key))));
   return can('write') ? { keys, set } : null;
 }
 
-/** Resolves to whether the documents were deleted. */
-export function confirmDeletion(collection, keys) {
+/**
+ * Resolves to whether documents were deleted.
+ *
+ * @param {import('./statements.js').Selection} selection a document that has left it meanwhile stays
+ */
+export function confirmDeletion(selection, keys) {
+  const consequence = identity().hasArchive ? '. An administrator can take it back under Admin, Undo.' : ', and cannot be undone.';
+  async function onConfirm() {
+    const deleted = await deleteDocuments(selection, keys);
+    toast(`Deleted ${plural(deleted, 'document')}${deleted < keys.length ? `, and left ${keys.length - deleted} that had changed or may not be written` : ''}`);
+  }
   return confirm({
     title: `Delete ${plural(keys.length, 'document')}?`,
-    message: `This deletes ${keys.length === 1 ? idText(decodeKey(keys[0]).value) : 'them'} from ${collection} on every device, and cannot be undone.`,
+    message: `This deletes ${keys.length === 1 ? idText(decodeKey(keys[0]).value) : 'them'} from ${selection.collection} on every device${consequence}`,
     action: 'Delete',
-    onConfirm: async () => toast(`Deleted ${plural(await deleteDocuments(collection, keys), 'document')}`),
+    onConfirm,
   });
 }
 
-function MarkActions({ collection, marks }) {
+function MarkActions({ selection, marks }) {
   const keys = [...marks.keys];
   const clear = () => marks.set(keys, false);
   return html`
     <span>${keys.length} selected</span>
-    <${Button} small icon="trash" onClick=${async () => (await confirmDeletion(collection, keys)) && clear()}>Delete selected<//>
+    <${Button} small icon="trash" onClick=${async () => (await confirmDeletion(selection, keys)) && clear()}>Delete selected<//>
     <${Button} small kind="ghost" onClick=${clear}>Clear<//>
   `;
 }
@@ -124,13 +136,13 @@ function usePositionInAddress(params, rowWindow) {
 }
 
 /** The key of this component must change with the selection. `empty` is shown for a collection without documents. */
-export function Documents({ selection, typed, params, empty }) {
+export function Documents({ selection, outline, typed, params, empty }) {
   const { collection, sort } = selection;
   const { search, ...searchFields } = useSearch(selection, typed);
-  const rowWindow = useRowWindow({ ...selection, search }, cursorIn(params));
+  const rowWindow = useRowWindow({ ...selection, search }, outline, cursorIn(params));
   const onSettle = usePositionInAddress(params, rowWindow);
   const count = useCount(collection);
-  const marks = useMarks(search);
+  const marks = useMarks(search, rowWindow.page.data);
   const layout = useColumnLayout(collection);
   const isFiltered = conditionOf(selection) !== '' || search !== null;
   const resource = searchFields.error ? searchFields : rowWindow.page;
@@ -148,7 +160,7 @@ export function Documents({ selection, typed, params, empty }) {
     const status = html`
       ${isGrid && html`<${ColumnsMenu} names=${fields} layout=${layout} />`}
       <div class="row grow">
-        ${marks?.keys.size > 0 ? html`<${MarkActions} ...${{ collection, marks }} />` : html`<span class="muted">${describeSize(page, count, isFiltered)}</span>`}
+        ${marks?.keys.size > 0 ? html`<${MarkActions} selection=${{ ...selection, search }} marks=${marks} />` : html`<span class="muted">${describeSize(page, count, isFiltered)}</span>`}
         ${search?.paths && html`<span class="faint truncate wide-only">· ${describeSearch(search)}</span>`}
         ${isGrid && marks?.keys.size === 0 && !params.id && !search && html`<span class="faint wide-only">· Double-click a cell to change it</span>`}
       </div>
@@ -170,7 +182,7 @@ export function Documents({ selection, typed, params, empty }) {
       ${sort !== '_id' && count > UNINDEXED_DOCUMENTS && html`<${SortAdvice} ...${{ collection, sort, count }} />`}
       ${search && count > UNINDEXED_DOCUMENTS && html`<${SearchAdvice} ...${{ collection, search, count }} onCreated=${searchFields.reload} />`}
       ${isInvalidFilter
-        ? html`<div class="data-advice"><${Notice} tone="danger" title="The filter cannot be applied"><pre>${error.message.replace(/\(line \d+, column/, '(column')}</pre><//></div>`
+        ? html`<div class="data-advice"><${Notice} tone="danger" title="The filter cannot be applied"><pre>${describeFilterError(error, selection.filter)}</pre><//></div>`
         : html`<${Loaded} resource=${resource}>${show}<//>`}
     </div>
   `;

@@ -1,5 +1,5 @@
 // The dialogs that insert and edit documents as JSON.
-import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { plural } from '../format.js';
 import { html } from '../html.js';
 import { isEqual, stringify } from '../json.js';
@@ -7,6 +7,7 @@ import { href, navigate, setParams } from '../router.js';
 import { Badge, confirm, FormDialog, JsonValue, Notice, TextField, toast } from '../ui/index.js';
 import { changesOf, parseStorable, typeNameOf } from './changes.js';
 import { JsonField } from './json-field.js';
+import { useLeaveGuard } from './leave-guard.js';
 import { isObject, pathText, valueAt } from './rows.js';
 import { insertDocuments, saveChanges } from './writes.js';
 
@@ -21,26 +22,6 @@ function useParsed(text, read, ...dependencies) {
       return { problem: error.message };
     }
   }, [text, ...dependencies]);
-}
-
-/**
- * While active, makes the browser confirm a reload. Where the browser allows it, the back button calls `onBack` instead
- * of leaving.
- */
-function useLeaveGuard(isActive, onBack) {
-  useLayoutEffect(() => {
-    if (!isActive) return undefined;
-    const controller = new AbortController();
-    const { signal } = controller;
-    function onNavigate(event) {
-      if (event.navigationType !== 'traverse' || !event.cancelable) return;
-      event.preventDefault();
-      onBack();
-    }
-    addEventListener('beforeunload', (event) => event.preventDefault(), { signal });
-    window.navigation?.addEventListener('navigate', onNavigate, { signal });
-    return () => controller.abort();
-  }, [isActive]);
 }
 
 /** Like `FormDialog`, but asks for confirmation before it discards typed text. */
@@ -90,14 +71,15 @@ export function InsertDialog({ selection, onClose }) {
  * now.
  */
 function ChangeLine({ change: { kind, path, value }, before, isOutdated, current }) {
-  const tone = { set: 'accent', increment: 'success', remove: 'danger' }[kind];
+  const tone = { set: 'accent', merge: 'accent', increment: 'success', remove: 'danger' }[kind];
   const changesType = kind === 'set' && before !== undefined && typeNameOf(before) !== typeNameOf(value);
+  const outdatedNote = { increment: `is now ${stringify(current) ?? 'removed'}`, merge: 'keeps newer edits' }[kind] ?? 'overwrites a newer value';
   return html`
     <li>
       <${Badge} tone=${tone}>${kind}<//><code>${pathText(path)}</code>
-      ${kind !== 'remove' && html`<code class="truncate">${kind === 'set' ? '= ' : 'by '}<${JsonValue} value=${value} limit=${80} /></code>`}
+      ${kind !== 'remove' && html`<code class="truncate">${kind === 'increment' ? 'by ' : '= '}<${JsonValue} value=${value} limit=${80} /></code>`}
       ${changesType && html`<${Badge} tone="warning">${typeNameOf(before)} becomes ${typeNameOf(value)}<//>`}
-      ${isOutdated && html`<${Badge} tone="warning">${kind === 'increment' ? `is now ${stringify(current) ?? 'removed'}` : 'overwrites a newer value'}<//>`}
+      ${isOutdated && html`<${Badge} tone="warning">${outdatedNote}<//>`}
     </li>
   `;
 }
@@ -112,7 +94,7 @@ export function EditDialog({ collection, opened, latest, onClose }) {
     return html`<${ChangeLine} ...${{ change, before, current }} isOutdated=${!isEqual(before, current)} />`;
   }
   async function save() {
-    await saveChanges(collection, opened.key, changes);
+    await saveChanges(collection, opened, changes);
     toast(`Saved ${plural(changes.length, 'change')}`);
   }
   return html`

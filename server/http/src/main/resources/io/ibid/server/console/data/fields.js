@@ -5,7 +5,7 @@ import { isEqual } from '../json.js';
 import { Badge, Icon, JsonTree, JsonValue } from '../ui/index.js';
 import { hasConflict, hiddenType } from './rows.js';
 
-const TYPE_NAMES = { COUNTER: 'counter', PN_COUNTER: 'PN counter', REGISTER: 'register', MAP: 'map', BINARY: 'binary', ATTACHMENT: 'attachment' };
+const TYPE_NAMES = { COUNTER: 'counter', PN_COUNTER: 'PN counter', REGISTER: 'register', MAP: 'map', LIST: 'list', BINARY: 'binary', ATTACHMENT: 'attachment' };
 
 export const typeName = (type) => TYPE_NAMES[type] ?? type;
 

@@ -75,10 +75,9 @@ function GridRow({ row, names, marks, link, isOpen, stop, editor, onFocus, onEdi
   function onKeyDown(event, name) {
     const isControl = event.ctrlKey || event.metaKey;
     if (isControl && event.key === 'c' && getSelection().isCollapsed) navigator.clipboard?.writeText(cellText(fieldOf(row.document, name)) ?? '');
-    const isTyping = /^\S$/u.test(event.key) && !isControl && isEditable(name);
-    if (!isTyping && event.key !== 'Enter' && event.key !== 'F2') return;
+    if (event.key !== 'Enter' && event.key !== 'F2') return;
     event.preventDefault();
-    if (isEditable(name)) onEdit(name, isTyping ? event.key : undefined);
+    if (isEditable(name)) onEdit(name);
     else open();
   }
   function cell(name) {
@@ -138,8 +137,8 @@ function useCellEditor(collection, rows, names) {
     if (cell === edit.cell) focusCell(neighbourOf(cell, { 1: 'ArrowRight', [-1]: 'ArrowLeft' }[step]) ?? cell);
     setEdit((current) => (current === edit ? null : current));
   }
-  const markup = row && html`<${CellEditor} ...${{ collection, row, rows, onClose }} name=${edit.name} typed=${edit.typed} />`;
-  return [row ? { ...edit, markup } : null, (key, name, typed) => setEdit({ key, name, typed, cell: document.activeElement })];
+  const markup = row && html`<${CellEditor} ...${{ collection, row, rows, onClose }} name=${edit.name} />`;
+  return [row ? { ...edit, markup } : null, (key, name) => setEdit({ key, name, cell: document.activeElement })];
 }
 
 /** @param {import('./row-views.js').RowsProps & {selection: object, fields: string[], layout: object, onSort: function(string, boolean)}} props */
@@ -180,7 +179,7 @@ export function Grid({ rows, fields, layout, selection, openKey, linkTo, marks, 
               stop=${row.key === stop.key ? stop.name : undefined}
               editor=${row.key === editor?.key ? editor : undefined}
               onFocus=${(name) => setStop({ key: row.key, name })}
-              onEdit=${(name, typed) => beginEdit(row.key, name, typed)}
+              onEdit=${(name) => beginEdit(row.key, name)}
             />
           `,
         )}

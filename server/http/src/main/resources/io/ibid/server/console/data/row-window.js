@@ -9,9 +9,9 @@ import { cursorOf, selectBackwards, selectForwards } from './statements.js';
 export const WINDOW_ROWS = 150;
 
 /** Converts items to rows. An unchanged row keeps its object, so that a view can detect changes by identity. */
-function reuseRows(items, previous = []) {
+function reuseRows(items, outline, previous = []) {
   const known = new Map(previous.map((row) => [row.key, row]));
-  return items.map(toRow).map((row) => (isEqual(known.get(row.key), row) ? known.get(row.key) : row));
+  return items.map((item) => toRow(item, outline)).map((row) => (isEqual(known.get(row.key), row) ? known.get(row.key) : row));
 }
 
 /**
@@ -29,7 +29,7 @@ function reuseRows(items, previous = []) {
  *
  * @param {import('./statements.js').Selection} selection
  */
-export function useRowWindow(selection, initialCursor) {
+export function useRowWindow(selection, outline, initialCursor) {
   const { search } = selection;
   const start = useMemo(() => ({ cursor: initialCursor, scrollTo: 'top' }), [search]);
   const [moved, setMoved] = useState();
@@ -41,8 +41,8 @@ export function useRowWindow(selection, initialCursor) {
   const shown = useRef();
   shown.current = useMemo(() => {
     if (!items) return shown.current;
-    return { rows: reuseRows(items, shown.current?.rows), position, size, isFirst: position.cursor === null, isLast: items.length < size };
-  }, [items, position]);
+    return { rows: reuseRows(items, outline, shown.current?.rows), position, size, isFirst: position.cursor === null, isLast: items.length < size };
+  }, [items, position, outline]);
 
   const canShrink = error?.isTooLarge && size > 2;
   useEffect(() => {

@@ -1,13 +1,16 @@
 // A document as the Data view reads it, and the keys by which statements and addresses refer to it.
 import { fieldOf, isEqual, parse, stringify, typeOf } from '../json.js';
+import { withLists } from './lists.js';
 
 /** @typedef {Array<string|number>} Path the names and array indexes that lead to a value */
 
 /**
  * @typedef {object} Row
- * @property {object} document
- * @property {Array<{path: Path, type: string}>} types the result of `field_types`
- * @property {Array<{path: Path, values: Array<{value: *, type: string, author: string, time: number}>}>} conflicts the result of `conflicts`
+ * @property {object} document as it is stored, except that its lists are arrays
+ * @property {Array<{path: Path, type: string}>} types the result of `field_types`, and the type LIST for each list
+ * @property {Array<{path: Path, storedPath: Path, values: Array<{value: *, type: string, author: string, time: number}>}>} conflicts the result of `conflicts`
+ * @property {{document: object, types: Array}} stored the document with its lists as maps, by which statements sort
+ * @property {?import('./schema.js').Outline} outline what the schema declares for the document
  * @property {string} key the document's id, as `encodeKey` writes it
  */
 
@@ -57,9 +60,12 @@ export function decodeKey(text) {
 }
 
 /** @returns {Row} of an item that a SELECT of statements.js has returned */
-export function toRow(item) {
-  const row = { document: item['~document'], types: item['~types'] ?? [], conflicts: item['~conflicts'] ?? [] };
-  return { ...row, key: encodeKey(keyAt(row, '_id')) };
+export function toRow(item, outline = null) {
+  const stored = { document: item['~document'], types: item['~types'] ?? [] };
+  const { document, lists, shownPath } = withLists(stored.document, outline, (path) => hiddenType(stored, path) !== undefined);
+  const types = stored.types.map(({ path, type }) => ({ path: shownPath(path), type })).filter(({ path }) => path);
+  const conflicts = (item['~conflicts'] ?? []).map(({ path, values }) => ({ path: shownPath(path) ?? path, storedPath: path, values }));
+  return { document, types: [...types, ...lists.map((path) => ({ path, type: 'LIST' }))], conflicts, stored, outline, key: encodeKey(keyAt(stored, '_id')) };
 }
 
 /** Formats an id for display. A string loses its quotes. */

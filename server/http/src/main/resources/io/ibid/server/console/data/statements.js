@@ -63,7 +63,7 @@ export function conditionOf({ collection, filter, onlyConflicts }) {
 }
 
 /** @returns {Cursor} */
-export const cursorOf = (row, sort) => ({ id: row.key, value: sort === '_id' ? '' : encodeKey(keyAt(row, sort)) });
+export const cursorOf = (row, sort) => ({ id: row.key, value: sort === '_id' ? '' : encodeKey(keyAt(row.stored, sort)) });
 
 /**
  * Returns the condition that selects the cursor's document and those after it. It compares arrays, because values of
@@ -87,9 +87,12 @@ function matches({ collection, search }, args) {
   return `MATCH([${search.paths.map((path) => qualified(collection, path)).join(', ')}], PLAIN_QUERY(${args.add(search.text)}))`;
 }
 
+/** Returns the conditions that a selection's documents meet, including its search. */
+export const conditionsOf = (selection, args) => [conditionOf(selection), selection.search && matches(selection, args)].filter(Boolean);
+
 function selectFrom(select, selection, cursor, isDescending, limit) {
   const args = new Arguments();
-  const conditions = [conditionOf(selection), selection.search && matches(selection, args), cursor && keyset(selection, cursor, isDescending, args)].filter(Boolean);
+  const conditions = [...conditionsOf(selection, args), cursor && keyset(selection, cursor, isDescending, args)].filter(Boolean);
   const order = [...new Set([selection.sort, '_id'])].map((name) => qualified(selection.collection, [name]) + (isDescending ? ' DESC' : ''));
   return [`${select}${conditions.length > 0 ? ' WHERE ' : ''}${conditions.join(' AND ')} ORDER BY ${order.join(', ')} LIMIT ${limit}`, args.values];
 }
@@ -109,4 +112,18 @@ export function selectTextFields(selection, limit) {
   const names = `ARRAY \`~name\` FOR \`~name\`:\`~value\` IN ${name} WHEN ANY \`~inner\` WITHIN [\`~value\`] SATISFIES type(\`~inner\`) = 'string' END END`;
   const select = `SELECT ${UNDECLARED} ${names} AS \`~texts\` FROM ${name}`;
   return selectFrom(select, selection, null, selection.isDescending, limit);
+}
+
+/** The end of a statement's error: the line and the column, and then that line with a mark below it. */
+const PLACE = / \(line (\d+), column (\d+)\).*$/s;
+
+/** Returns the message of a statement's error without its place. */
+export const problemOf = (error) => error.message.replace(PLACE, '').replace(/^Query failed: `(.*)`$/s, '$1');
+
+/** Describes an error in the filter, with a mark below its place. `conditionOf` puts the filter on the statement's second line. */
+export function describeFilterError(error, filter) {
+  const [, line, column] = PLACE.exec(error.message) ?? [];
+  if (line === undefined || line === '1') return problemOf(error);
+  const [problem, offset] = line === '2' ? [problemOf(error), column - 1] : ['The filter is incomplete, or its parentheses do not match.', filter.length];
+  return `${problem}\n${filter}\n${' '.repeat(offset)}^`;
 }

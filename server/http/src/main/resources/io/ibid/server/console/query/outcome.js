@@ -1,10 +1,11 @@
 // The lower half of the view: the rows, plan or error of a run.
 import { useState } from 'preact/hooks';
+import { canUndo, undoHref } from '../admin/undo.js';
 import { isConnected } from '../api.js';
 import { formatDuration, plural } from '../format.js';
 import { html } from '../html.js';
 import { useStore } from '../store.js';
-import { Badge, Empty, Forbidden, Loading, Notice, ResultRows, Tabs } from '../ui/index.js';
+import { Badge, Button, Empty, Forbidden, Loading, Notice, ResultRows, Tabs } from '../ui/index.js';
 import { Advice } from './advice.js';
 import { Plan } from './plan.js';
 
@@ -27,10 +28,12 @@ function Failure({ run: { error, mistake, submission } }) {
   return html`<div class="query-padded"><${Notice} tone="danger" title="${error.code}${place}">${mistake.message}<//></div>`;
 }
 
-function NoRows({ envelope: { queryType, mutatedDocumentIds }, verb }) {
+function NoRows({ envelope: { queryType, mutatedDocumentIds, commitId }, verb }) {
   if (verb === 'SELECT') return html`<${Empty} icon="search" title="No rows">No document matches the statement.<//>`;
   const wroteDocuments = queryType === 'mutation' && !['CREATE', 'DROP', 'ALTER'].includes(verb);
-  return html`<${Empty} icon="check" title=${wroteDocuments ? `${plural(mutatedDocumentIds.length, 'document')} changed` : 'Done'} />`;
+  const isUndoable = mutatedDocumentIds.length > 0 && ['UPDATE', 'DELETE'].includes(verb) && canUndo();
+  const undo = isUndoable && html`<${Button} icon="undo" href=${undoHref(commitId)}>Preview an undo<//>`;
+  return html`<${Empty} icon="check" action=${undo} title=${wroteDocuments ? `${plural(mutatedDocumentIds.length, 'document')} changed` : 'Done'} />`;
 }
 
 const Liveness = () => (useStore(isConnected) ? html`<${Badge} tone="success" dot>Live<//>` : html`<${Badge} tone="warning" dot>Reconnecting<//>`);

@@ -3,7 +3,7 @@ import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { html } from '../html.js';
 import { isEqual } from '../json.js';
 import { setParams } from '../router.js';
-import { can } from '../session.js';
+import { can, identity } from '../session.js';
 import { Button, confirm, Select, SplitView, Switch, Workspace } from '../ui/index.js';
 import { Arguments, parseArguments } from './arguments.js';
 import { Editor } from './editor.js';
@@ -53,8 +53,9 @@ function withPlan(statement) {
   return statement.prefix ? statement : new Statement(`${statement.verb === 'SELECT' ? 'PROFILE' : 'EXPLAIN'} ${statement.text}`);
 }
 
-async function isConfirmed({ harm }) {
-  return !harm || !can('write') || confirm({ title: 'Run this statement?', message: `It ${harm}. That cannot be undone.`, action: 'Run it' });
+async function isConfirmed({ harm, verb }) {
+  const wayBack = identity().hasArchive && ['UPDATE', 'DELETE'].includes(verb) ? 'Only an administrator can undo that.' : 'That cannot be undone.';
+  return !harm || !can('write') || confirm({ title: 'Run this statement?', message: `It ${harm}. ${wayBack}`, action: 'Run it' });
 }
 
 export function QueryView({ route: { params } }) {

@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { HoldBanner } from '../admin/hold.js';
 import { isConnected, request } from '../api.js';
 import { useLoad } from '../hooks.js';
 import { html } from '../html.js';
@@ -87,6 +88,7 @@ export function Frame() {
       <${Rail} route=${route} />
       <main ref=${main} tabindex="-1">
         ${!useStore(isConnected) && html`<${DisconnectedBanner} />`}
+        ${identity().kind === 'server' && can('admin') && html`<${HoldBanner} />`}
         <${CurrentView} route=${route} />
       </main>
       <${Confirmations} />

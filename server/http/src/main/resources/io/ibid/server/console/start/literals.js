@@ -17,7 +17,7 @@ function literal(quote, escapeControl, special = '') {
   return (text) => quote + [...text].map(escape).join('') + quote;
 }
 
-/** Also for C# and Go. */
+/** Also for C#, Go and Python. */
 export const javaString = literal('"', fixedEscape);
 export const javaScriptString = literal("'", fixedEscape);
 export const kotlinString = literal('"', fixedEscape, '$');

@@ -7,6 +7,7 @@ import { go } from './sdks/go.js';
 import { java } from './sdks/java.js';
 import { javascript } from './sdks/javascript.js';
 import { kotlin } from './sdks/kotlin.js';
+import { python } from './sdks/python.js';
 import { rust } from './sdks/rust.js';
 import { swift } from './sdks/swift.js';
 import { shellWord } from './literals.js';
@@ -36,7 +37,7 @@ import { shellWord } from './literals.js';
  */
 
 /** @type {Sdk[]} */
-export const SDKS = [javascript, kotlin, java, swift, dart, csharp, go, rust, cpp, c];
+export const SDKS = [javascript, kotlin, java, swift, dart, python, csharp, go, rust, cpp, c];
 
 /** @param {Target} target */
 export function peerCommand({ url, database, provider, needsToken }) {

@@ -64,6 +64,7 @@ const PATHS = {
   table: `${box(3, 4, 18, 16)}M3 9.5h18M3 14.8h18M9 9.5V20`,
   terminal: `${box(3, 4, 18, 16)}M7 9.5l3 2.5-3 2.5M13 15h4`,
   trash: 'M4 7h16M9 7V4h6v3M6 7l1 13h10l1-13M10 11v5M14 11v5',
+  undo: 'M4 12a8 8 0 1 0 2.5-5.8L4 8.5M4 3.5v5h5',
   unlink: 'M9 7H7a5 5 0 0 0 0 10h1M16 7h1a5 5 0 0 1 0 10h-2M14 4l-4 16',
   upload: 'M12 16V5M7 9.5l5-5 5 5M4 20h16',
   user: `${circle(12, 8, 4)}M4.5 20.5a7.5 6 0 0 1 15 0`,

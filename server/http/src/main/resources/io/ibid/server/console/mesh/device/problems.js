@@ -5,11 +5,10 @@ import { Card, Icon, JsonValue, Notice, Properties, Table } from '../../ui/index
 import { DeviceLink } from '../labels.js';
 import { asText, describeSample } from './facts.js';
 
-/** The counters of a row of system:sync_peers, with what each one means. */
+/** The counters of a row of system:sync_peers, with what each one means. A document that the device has not subscribed to is no problem. */
 const COUNTERS = [
   ['withheld', 'scope', 'Withheld by a sync scope'],
   ['withheld', 'permission', 'Withheld: no permission to read'],
-  ['withheld', 'subscription', 'Withheld: not subscribed'],
   ['refused', 'permission', 'Refused: no permission to write'],
   ['refused', 'clock', 'Refused: dated too far ahead'],
   ['refused', 'bounds', 'Refused: too large when merged'],
