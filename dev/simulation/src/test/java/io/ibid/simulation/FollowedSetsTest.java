@@ -176,7 +176,7 @@ class FollowedSetsTest {
         assertThat(evicts).doesNotContain(true);
         try (Published now = Lab.process(device).database().published()) {
             DocumentKey key = new DocumentKey(PHOTOS, DocumentId.of(Value.of(id(0))));
-            assertThat(SignedVersion.of(now.image(), now.record(key))).isNotNull();
+            assertThat(SignedVersion.of(now.image(), now.record(key))).hasSize(1);
         }
     }
 

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Documents that devices may read but not write pass those devices with a server's signature, and in no other way. */
+/** Documents that devices may read but not write pass those devices with a server's signature. See also {@link WritePermitTest}. */
 class ReadOnlyRelayTest {
     private static final String MENU = "menu";
     private static final String ORDERS = "orders";
@@ -73,6 +73,11 @@ class ReadOnlyRelayTest {
 
     private SimulatedPeer manager(SimulatedPeer... dials) {
         return device(Permissions.ALL, OptionalCapabilities.ALL, dials);
+    }
+
+    /** Returns a manager who signs nothing, as under release 0.6.0. */
+    private SimulatedPeer managerWithoutPermit(SimulatedPeer... dials) {
+        return device(Permissions.ALL, OptionalCapabilities.WITHOUT_PERMITS, dials);
     }
 
     private void setPrice(SimulatedPeer peer, String id, int price) {
@@ -303,7 +308,7 @@ class ReadOnlyRelayTest {
         quietly(() -> {
             SimulatedPeer gateway = till(server);
             SimulatedPeer till = till(gateway);
-            SimulatedPeer manager = manager(gateway);
+            SimulatedPeer manager = managerWithoutPermit(gateway);
             setPrice(manager, "tea", 2);
             lab.run(5_000);
             assertThat(List.of(price(gateway, "tea"), price(till, "tea"), price(server, "tea")))
@@ -325,7 +330,7 @@ class ReadOnlyRelayTest {
             SimulatedPeer till = till(gateway);
             SimulatedPeer unsigned = device(TILL, OptionalCapabilities.UNSIGNED, gateway);
             lab.write(gateway, t -> Lab.insert(t, ORDERS, "1"));
-            setPrice(manager(gateway), "tea", 2);
+            setPrice(managerWithoutPermit(gateway), "tea", 2);
             lab.run(65_000);
             restart(gateway, OptionalCapabilities.ALL, server);
             lab.run(30_000);
@@ -346,7 +351,7 @@ class ReadOnlyRelayTest {
             SimulatedPeer manager = manager(server);
             setPrice(manager, "tea", 3);
             lab.run(2_000);
-            restart(manager, OptionalCapabilities.ALL, gateway);
+            restart(manager, OptionalCapabilities.WITHOUT_PERMITS, gateway);
             setPrice(manager, "tea", 4);
             lab.run(2_000);
             till(server, gateway); // brings the signed version before the gateway meets the server
@@ -370,7 +375,7 @@ class ReadOnlyRelayTest {
             SimulatedPeer manager = manager(server);
             setPrice(manager, "tea", 2);
             lab.run(1_000);
-            restart(manager, OptionalCapabilities.ALL, gateway);
+            restart(manager, OptionalCapabilities.WITHOUT_PERMITS, gateway);
             setPrice(manager, "tea", 3);
             lab.run(2_000);
             connect(gateway, server);
@@ -490,9 +495,9 @@ class ReadOnlyRelayTest {
             for (SimulatedPeer peer : List.of(server, gateway, first, second, late)) {
                 Database database = Lab.process(peer).database();
                 boolean isOffline = peer == first || peer == second;
-                database.setLogin(new Login(
-                        database.sync().access().login().grant(),
-                        isOffline ? List.of(next, SimulatedAuthority.KEY) : List.of(next)));
+                Login login = database.sync().access().login();
+                List<PeerKey> trusted = isOffline ? List.of(next, SimulatedAuthority.KEY) : List.of(next);
+                database.setLogin(new Login(login.grant(), trusted, null, null, login.permits()));
             }
             lab.run(10_000);
             connect(late, second);
@@ -569,6 +574,9 @@ class ReadOnlyRelayTest {
 
     private static Message.Entry withOtherValues(Message.Entry entry, boolean isComplete) {
         Delta d = entry.delta();
+        if (d.isDigest()) {
+            return entry;
+        }
         Slots slots = d.slots().copy();
         slots.put(slots.key(1), Slot.of(slots.slot(1).dot(0), new Cell.Register(Value.of(0))));
         return new Message.Entry(

@@ -50,7 +50,8 @@ class RecordedSessionTest extends SessionFixture {
             "0.3.0",
             "sets",
             "differences",
-            "held-by-query");
+            "held-by-query",
+            "permits");
 
     private final List<String> frames = new ArrayList<>();
     private final TreeSet<String> kinds = new TreeSet<>();
@@ -105,7 +106,24 @@ class RecordedSessionTest extends SessionFixture {
         aRenewal();
         aChangeOfSets();
         aCounterOfManyWriters();
+        anOrderThatCrossesAReader();
         Files.writeString(Path.of(RESOURCES, System.getProperty("ibid.corpus.session") + ".txt"), told(frames));
+    }
+
+    private void anOrderThatCrossesAReader() {
+        SimulatedPeer office = lab.peer(true);
+        office.logIn(Grant.SERVER);
+        lab.start(office, List.of());
+        SimulatedPeer last = office;
+        for (String user : List.of("ann", "bob")) {
+            SimulatedPeer tablet = lab.peer(false);
+            tablet.logIn(new Grant(user, CrewLab.rightsOf(user), Value.Struct.EMPTY, false, 1, Grant.NEVER));
+            lab.start(tablet, List.of(last), "SELECT * FROM `orders`");
+            last = tablet;
+        }
+        lab.run(500);
+        lab.write(last, t -> Lab.insert(t, CrewLab.ORDERS, "bob/1", "total", 6_000));
+        lab.run(500);
     }
 
     /** Makes a few changes, one of which is an eviction. */

@@ -12,7 +12,9 @@ public enum OptionalCapabilities {
     /** Like {@link #CREDENTIAL_ONLY}, over a link without a token, so the device logs in again when its sets change. */
     CERTIFICATE_ONLY(Message.Hello.FOLLOWS_SETS | Message.Hello.EXCHANGES),
     /** The peer gets no signatures, so it stores what a regional server or a device of release 0.2.0 stores. */
-    UNSIGNED(Message.Hello.SIGNED_VERSIONS);
+    UNSIGNED(Message.Hello.SIGNED_VERSIONS | Message.Hello.PERMITS),
+    /** The peer has release 0.6.0, or a login that such a server has issued. */
+    WITHOUT_PERMITS(Message.Hello.PERMITS);
 
     private final long lacking;
 

@@ -1,7 +1,10 @@
 package io.ibid.simulation.machine;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
+import io.ibid.core.auth.WritePermit;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.relay.VersionSigner;
@@ -25,6 +28,21 @@ public final class SimulatedAuthority {
         server.sync()
                 .access()
                 .setSigner(new VersionSigner(server.databaseId(), KEY, new SimulatedSignatures(KEY)::sign));
+    }
+
+    /** Signs the permit of a login. */
+    public static WritePermit permitOf(PeerKey device, Grant grant, boolean hasSets) {
+        return WritePermit.sign(KEY, device, grant, hasSets, new SimulatedSignatures(KEY)::sign);
+    }
+
+    /** Returns a login as this authority issues it to a peer that follows no sets. */
+    public static Login loginOf(PeerKey peer, Grant grant, boolean hasSets) {
+        return new Login(
+                grant,
+                List.of(KEY),
+                null,
+                null,
+                grant.isServer() ? List.of() : List.of(permitOf(peer, grant, hasSets)));
     }
 
     /** Signs a revocation of one device. */

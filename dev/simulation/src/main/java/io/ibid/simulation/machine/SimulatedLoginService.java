@@ -3,6 +3,7 @@ package io.ibid.simulation.machine;
 import io.ibid.core.auth.Attestation;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.LoginSets;
+import io.ibid.core.auth.WritePermit;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.PeerKey;
@@ -39,7 +40,12 @@ public record SimulatedLoginService(
     public record IssuedLogin(Grant grant, @Nullable LoginSets sets) {}
 
     /** A grant that the {@link SimulatedAuthority} has issued. */
-    private record Credential(Grant grant) implements LoginCredential {
+    private record Credential(PeerKey device, Grant grant, boolean hasSets) implements LoginCredential {
+        @Override
+        public WritePermit permit() {
+            return SimulatedAuthority.permitOf(device, grant, hasSets);
+        }
+
         @Override
         public @Nullable LoginCredential successor() {
             return null;
@@ -57,7 +63,7 @@ public record SimulatedLoginService(
 
         @Override
         public Value.Struct.Builder addTo(Value.Struct.Builder fields) {
-            return fields.put("grant", Value.of(encode(grant)));
+            return fields.put("grant", Value.of(encode(grant))).put("hasSets", Value.of(hasSets));
         }
     }
 
@@ -69,15 +75,18 @@ public record SimulatedLoginService(
 
     public LoginHost host(String peerKey, LoginStore file, Offload offload) {
         return new LoginHost(
-                peerKey, challenge -> challenge, SimulatedLoginService::readCredential, file, this, offload);
+                peerKey, challenge -> challenge, fields -> readCredential(peerKey, fields), file, this, offload);
     }
 
     static Logins.Secret secretFor(Grant grant) {
         return new Logins.Secret("shop", encode(grant));
     }
 
-    private static LoginCredential readCredential(Value.Struct fields) {
-        return new Credential(decode(fields.get("grant")));
+    private static LoginCredential readCredential(String peerKey, Value.Struct fields) {
+        return new Credential(
+                PeerKey.parse(peerKey),
+                decode(fields.get("grant")),
+                fields.get("hasSets").equals(Value.TRUE));
     }
 
     static String encode(Grant grant) {
@@ -137,7 +146,7 @@ public record SimulatedLoginService(
         Value.Struct response = acceptance(login.grant());
         return login.sets() == null
                 ? response
-                : response.with("sets", login.sets().toValue());
+                : response.with("sets", login.sets().toValue()).with("hasSets", Value.TRUE);
     }
 
     private static Value.Struct acceptance(Grant grant) {

@@ -130,6 +130,9 @@ public final class SimulatedPeer {
     /** Lets a test watch the reads of the next process, in front of its page cache. */
     public UnaryOperator<Storage> wrapStorage = UnaryOperator.identity();
 
+    /** Whether the permit of a login without an app says that sets were filled into its rules. */
+    public boolean hasSets;
+
     /** Whether this peer accepts a session only if both ends have a login. */
     public boolean requiresLogins;
 
@@ -559,7 +562,7 @@ public final class SimulatedPeer {
             if (grant != null) {
                 Grant applied = grant;
                 database.setLogin(
-                        new Login(weakened(applied, applied.permissions()), List.of(SimulatedAuthority.KEY)),
+                        SimulatedAuthority.loginOf(peerKey(), weakened(applied, applied.permissions()), hasSets),
                         () -> appliedGrant = applied.equals(grant) ? applied : appliedGrant,
                         failure -> loginFailure = failure);
             }

@@ -2,10 +2,12 @@ package io.ibid.simulation.oracle;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.Neighbor;
+import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.value.DocumentId;
@@ -212,11 +214,11 @@ public final class MeshOracle {
     }
 
     /**
-     * Returns whether the process lists a document that the receiver rejects. It fails if a listed document is one that
+     * Returns the documents that the process lists as rejected by the receiver. It fails if a listed document is one that
      * every peer may write.
      */
-    private boolean isRefusing(SimulatedPeer.Process process, SimulatedPeer receiver) {
-        boolean isRefusing = false;
+    private List<DocumentKey> refusedBy(SimulatedPeer.Process process, SimulatedPeer receiver) {
+        List<DocumentKey> refused = new ArrayList<>();
         for (SystemCollection collection : process.database().sync().systemCollections()) {
             if (collection.name().equals("sync_degradations")) {
                 for (Value.Struct row : collection.rows()) {
@@ -224,12 +226,22 @@ public final class MeshOracle {
                             || !mayBeRefused(new DocumentKey(name, DocumentId.of(row.get("document_id"))))) {
                         throw new Violation("I4", "a document is set aside although no peer may reject it: " + row);
                     }
-                    isRefusing |= row.get("receiverPeerKey")
-                            .equals(Value.of(receiver.peerKey().toString()));
+                    if (row.get("receiverPeerKey")
+                            .equals(Value.of(receiver.peerKey().toString()))) {
+                        refused.add(new DocumentKey(name, DocumentId.of(row.get("document_id"))));
+                    }
                 }
             }
         }
-        return isRefusing;
+        return refused;
+    }
+
+    /** A refusal of what others have signed holds back no commit of a peer that may not write the document. */
+    private boolean isCarriedAsReader(SimulatedPeer peer, Published state, DocumentKey key) {
+        Record record = state.record(key);
+        return record != null
+                && !oracle.guarantees().user(peer.number()).rights().mayWrite(key)
+                && !SignedVersion.of(state.image(), record).isEmpty();
     }
 
     private boolean mayBeRefused(DocumentKey key) {
@@ -242,8 +254,10 @@ public final class MeshOracle {
                 Published gets = processOf(receiver).database().published()) {
             oracle.requireCaughtUp(sender.number(), has, receiver.number(), gets);
             long acknowledged = acknowledged(process, receiver);
-            if (isRefusing(process, receiver)) {
-                if (acknowledged >= has.commitId()) {
+            List<DocumentKey> refused = refusedBy(process, receiver);
+            if (!refused.isEmpty()) {
+                if (acknowledged >= has.commitId()
+                        && !refused.stream().allMatch(key -> isCarriedAsReader(sender, has, key))) {
                     throw new Violation(
                             "I9",
                             sender.address() + " is synced with " + receiver.address() + ", which refuses a change");

@@ -10,17 +10,24 @@ import org.jspecify.annotations.Nullable;
  * @param authorities the public keys of the certificate authorities whose revocations this peer obeys, the newest first
  * @param attestation proves the grant to peers that have no link to this one; null if the server issues none
  * @param sets null if the permissions have none, or a release before 0.6.0 has issued or saved the login
+ * @param permits back the versions that this device signs, one for each authority; none if a release before 0.7.0 has issued the login
  */
 public record Login(
         Grant grant,
         List<PeerKey> authorities,
         @Nullable Attestation attestation,
-        @Nullable LoginSets sets) {
+        @Nullable LoginSets sets,
+        List<WritePermit> permits) {
     /** The login of a peer that has no credential. */
     public static final Login NONE = new Login(Grant.UNRESTRICTED, List.of());
 
     public Login {
         authorities = List.copyOf(authorities);
+        permits = List.copyOf(permits);
+    }
+
+    public Login(Grant grant, List<PeerKey> authorities, @Nullable Attestation attestation, @Nullable LoginSets sets) {
+        this(grant, authorities, attestation, sets, List.of());
     }
 
     public Login(Grant grant, List<PeerKey> authorities) {

@@ -144,6 +144,12 @@ public final class Permissions implements DocumentAccess {
         return new Permissions(this, lasting, members);
     }
 
+    /** Returns the write rules alone, as a {@link WritePermit} states them. */
+    Permissions withOnlyWriteRules() {
+        return new Permissions(
+                value.with("read", Value.MISSING).with("remoteQuery", Value.MISSING), /* hasSets= */ false);
+    }
+
     public Rules read() {
         return read;
     }

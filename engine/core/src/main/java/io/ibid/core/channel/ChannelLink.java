@@ -61,6 +61,11 @@ public interface ChannelLink {
     /** Returns whether the remote peer may change the document. */
     boolean mayWrite(DocumentKey key);
 
+    /** Returns whether the remote peer passes on other devices' changes of the documents that it may only read. */
+    default boolean relaysAsReader() {
+        return false;
+    }
+
     /** Returns the id of the remote peer's store. */
     StoreId storeId();
 

@@ -192,6 +192,9 @@ public final class Database {
         this.revocations =
                 new Revocations(env, localState, () -> sync.access().login().authorities(), this::endRevoked);
         sync.setRevocations(revocations::find);
+        if (!config.sync().isServer()) {
+            sync.storePermitsIn(localState);
+        }
         store.register(revocations);
         Circuits circuits = new Circuits(config.sync().peerKey(), config.sync().isServer());
         this.routedQueries = new RoutedQueries(

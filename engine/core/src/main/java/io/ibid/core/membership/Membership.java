@@ -36,6 +36,11 @@ public final class Membership {
         @Nullable
         Membership find(PeerKey device, Grant grant, byte[] credential);
 
+        /** Returns whether the logins with sets are held after a restore, which may have lost removals. Any thread. */
+        default boolean holdsLoginsWithSets() {
+            return false;
+        }
+
         /** Returns the sets of a login that need not have a session. A server shares them with its sessions. Any thread. */
         default Membership ofLogin(PermissionsTemplate template, String user, long loginMs, LongSupplier wallMs) {
             return new Membership(template, user, loginMs, wallMs);

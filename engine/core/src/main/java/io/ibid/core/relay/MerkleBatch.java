@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.DeltaCodec;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
@@ -17,7 +18,7 @@ import java.util.function.UnaryOperator;
  * which reveals nothing about the others:
  *
  * <pre>
- * authority  4 bytes: its id
+ * signer     its {@linkplain VersionSignature#signerName name}
  * signature  64 bytes
  * sides      1 byte: bit i is set if sibling i is the left one
  * siblings   at most 8 hashes, from the leaf up
@@ -27,10 +28,13 @@ import java.util.function.UnaryOperator;
  */
 final class MerkleBatch {
     /**
-     * The prefix of the signed bytes, so that no other signature of the authority can be mistaken for a signature on
+     * The prefix of the signed bytes, so that no other signature of the same key can be mistaken for a signature on
      * versions.
      */
     private static final String DOMAIN = "ibid versions 1";
+
+    /** A device also signs its name, since several users share its key. */
+    private static final String DEVICE_DOMAIN = "ibid device versions 1";
 
     private static final int HASH_BYTES = 32;
     private static final int LEAF = 0;
@@ -39,13 +43,14 @@ final class MerkleBatch {
     /** The levels of the tree from the leaves up, without the root. */
     private final List<List<byte[]>> levels = new ArrayList<>();
 
+    private final byte[] signerName;
     private final byte[] signature;
 
-    /** The claim of a proof: that this is the authority's signature on the message. */
+    /** The claim of a proof: that this is the signer's signature on the message. */
     @SuppressWarnings("ArrayRecordComponent")
     record Claim(byte[] message, byte[] signature) {}
 
-    MerkleBatch(String databaseId, List<byte[]> leaves, UnaryOperator<byte[]> signer) {
+    MerkleBatch(String databaseId, byte[] signerName, List<byte[]> leaves, UnaryOperator<byte[]> signer) {
         if (leaves.isEmpty() || leaves.size() > 1 << Byte.SIZE) {
             throw new AssertionError("a batch of " + leaves.size() + " versions");
         }
@@ -54,7 +59,8 @@ final class MerkleBatch {
             levels.add(level);
             level = parents(level);
         }
-        signature = signer.apply(message(databaseId, level.getFirst()));
+        this.signerName = signerName;
+        signature = signer.apply(message(databaseId, signerName, level.getFirst()));
     }
 
     private static List<byte[]> parents(List<byte[]> level) {
@@ -65,7 +71,7 @@ final class MerkleBatch {
         return parents;
     }
 
-    byte[] proof(int authority, int leaf) {
+    byte[] proof(int leaf) {
         ByteWriter siblings = new ByteWriter(levels.size() * HASH_BYTES + 1);
         int sides = 0;
         for (int height = 0; height < levels.size(); height++) {
@@ -75,8 +81,8 @@ final class MerkleBatch {
                 siblings.bytes(levels.get(height).get(index ^ 1));
             }
         }
-        return new ByteWriter(Integer.BYTES + Signatures.BYTES + 1 + siblings.size())
-                .fixed32(authority)
+        return new ByteWriter(signerName.length + Signatures.BYTES + 1 + siblings.size())
+                .bytes(signerName)
                 .bytes(signature)
                 .u8(sides)
                 .bytes(siblings.toByteArray())
@@ -84,8 +90,9 @@ final class MerkleBatch {
     }
 
     /** @throws MalformedException if the bytes are no proof */
-    static Claim claim(String databaseId, byte[] leaf, byte[] proof) {
-        ByteReader in = new ByteReader(proof).skip(Integer.BYTES);
+    static Claim claim(String databaseId, byte[] leaf, VersionSignature signed) {
+        byte[] signerName = signed.signerName();
+        ByteReader in = new ByteReader(signed.proof()).skip(signerName.length);
         byte[] signature = in.bytes(Signatures.BYTES);
         int sides = in.u8();
         byte[] hash = leaf;
@@ -94,7 +101,7 @@ final class MerkleBatch {
             hash = (sides >> i & 1) == 1 ? node(sibling, hash) : node(hash, sibling);
         }
         in.expectEnd();
-        return new Claim(message(databaseId, hash), signature);
+        return new Claim(message(databaseId, signerName, hash), signature);
     }
 
     static byte[] leaf(DocumentKey key, Delta signedForm) {
@@ -114,7 +121,10 @@ final class MerkleBatch {
         return Sha256.digest().digest(bytes.toByteArray());
     }
 
-    private static byte[] message(String databaseId, byte[] root) {
-        return new ByteWriter().text(DOMAIN).text(databaseId).bytes(root).toByteArray();
+    private static byte[] message(String databaseId, byte[] signerName, byte[] root) {
+        ByteWriter signer = signerName.length == Integer.BYTES
+                ? new ByteWriter().text(DOMAIN)
+                : new ByteWriter().text(DEVICE_DOMAIN).bytes(signerName);
+        return signer.text(databaseId).bytes(root).toByteArray();
     }
 }

@@ -4,7 +4,6 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Rules;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Author;
-import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.PeerKey;
@@ -19,7 +18,10 @@ import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Sha256;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -29,31 +31,38 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  * <li>A peer that may write the document sends it as usual. For a remote peer that may not write it, the sender adds a
- *     stored or a new signature.
- * <li>Any other peer sends the version that a server has signed. It sends its own version only if it has written to the
+ *     stored or a new signature. Any other remote peer gets a device's stored signature, which shows who has brought
+ *     the version.
+ * <li>Any other peer sends the maximal signed versions. It sends its own version only if it has written to the
  *     document, so that the remote peer's refusal is listed.
  * <li>A neighbour gets nothing that it would refuse only because the credential cannot hold the right.
  * </ul>
  *
- * @param own the documents that the remote peer lets this peer write
+ * @param own what the remote peer lets this peer do
  * @param surplus null unless this peer follows sets, and the remote peer is a neighbour
- * @param remote the documents that the remote peer may write
- * @param remoteVerifies whether both peers exchange signatures
+ * @param remote what the remote peer may do
+ * @param accepted the signatures that both peers exchange
  * @param authorities the certificate authorities of this peer's login
- * @param signer null unless this peer is a server
+ * @param signer null on a device without a permit
  */
 public record RelayPolicy(
-        Rules own,
+        Permissions own,
         @Nullable Surplus surplus,
-        Rules remote,
+        Permissions remote,
+        boolean isServer,
         boolean remoteIsServer,
-        boolean remoteVerifies,
+        AcceptedSigners accepted,
         List<PeerKey> authorities,
+        VersionVerifier verifier,
         @Nullable VersionSigner signer) {
 
-    /** Stands in place of an encoded signature if there is none. */
-    @SuppressWarnings("MutablePublicArray") // it is empty
-    public static final byte[] UNSIGNED = {};
+    /** Whose signatures a session carries. */
+    public enum AcceptedSigners {
+        NONE,
+        /** One of the peers has a release or a login from before 0.7.0. */
+        SERVERS,
+        ALL
+    }
 
     /** In reconciliation, distinguishes a version without a signature from the same version with one. */
     private static final Dot UNSIGNED_MARK = new Dot(1, Actor.ZERO);
@@ -62,14 +71,18 @@ public record RelayPolicy(
     public static final VersionVector UNSIGNED_COPY = VersionVector.EMPTY.with(UNSIGNED_MARK);
 
     /**
-     * The entries for one document: none, one or both of these.
+     * The entries for one document.
      *
-     * @param signedForm the version that a server has signed, to be sent whole; null for none
+     * @param signed the signed versions to send
      * @param sendsStored whether the stored document is sent as usual
-     * @param signature encoded; of the signed form if there is one, and otherwise of the stored document
+     * @param signature that of the stored document; null for none
+     * @param hasLapsed whether a version cannot pass until its signer has a new permit
      */
-    @SuppressWarnings("ArrayRecordComponent")
-    public record Offer(@Nullable Delta signedForm, boolean sendsStored, byte[] signature) {}
+    public record Offer(
+            List<SignedVersion> signed,
+            boolean sendsStored,
+            @Nullable VersionSignature signature,
+            boolean hasLapsed) {}
 
     /**
      * The rights that this peer has at its server beyond its credential.
@@ -87,44 +100,136 @@ public record RelayPolicy(
         return surplus != null && !covers(surplus.credentialReads, key);
     }
 
+    private boolean remoteVerifies() {
+        return accepted != AcceptedSigners.NONE;
+    }
+
     /** Returns whether the stored document is sent, and without a signature. */
     public boolean isSentAsUsual(DocumentKey key) {
-        return covers(own, key) && !remoteNeedsSignature(key);
+        return !isForbidden(key) && !remoteNeedsSignature(key) && !holdsDeviceSignatures();
+    }
+
+    private boolean holdsDeviceSignatures() {
+        return accepted == AcceptedSigners.ALL && verifier.permits().hasStored();
     }
 
     /** Returns whether the remote peer needs a signature to pass the document on. */
-    private boolean remoteNeedsSignature(DocumentKey key) {
-        return remoteVerifies && !covers(remote, key);
+    public boolean remoteNeedsSignature(DocumentKey key) {
+        return remoteVerifies() && !covers(remote.write(), key);
     }
 
     /** Returns whether documents of the collection may be sent with the signatures that this peer has stored. */
     public boolean passesOnSignatures(String collection) {
-        return signer == null
-                && remoteVerifies
+        return !isServer
+                && remoteVerifies()
                 && !isExempt(collection)
-                && (own.tag(collection) != 0 || remote.tag(collection) != 0);
+                && (isReaderOf(own, collection) || isReaderOf(remote, collection));
+    }
+
+    /** Returns false if the holder may write all documents of the collection that it may read. */
+    private static boolean isReaderOf(Permissions holder, String collection) {
+        long writeTag = holder.write().tag(collection);
+        long readTag = holder.read().tag(collection);
+        return writeTag != 0 && readTag != Rules.TAG_NONE && writeTag != readTag;
+    }
+
+    private boolean canSign() {
+        return signer != null && (isServer ? remoteVerifies() : accepted == AcceptedSigners.ALL);
+    }
+
+    /** Returns whether this device may have to sign some document for the remote peer. */
+    public boolean signsSomething() {
+        Rules written = own.write();
+        if (!canSign() || remote.writesEverything()) {
+            return false;
+        }
+        if (written.coversEverything() && remote.readsEverything()) {
+            return true;
+        }
+        Set<String> shared = (written.coversEverything() ? remote.read() : written).collections();
+        return shared.stream().anyMatch(collection -> isReaderOf(remote, collection));
     }
 
     /** Returns whether this peer may not write the document. */
     public boolean isForbidden(DocumentKey key) {
-        return !covers(own, key);
+        return !covers(own.write(), key);
     }
 
     /** Returns the entries for a document that is not {@linkplain #isSentAsUsual sent as usual}. Loop only. */
     public Offer offer(Published snapshot, Record record, VersionSigner.Order order) {
-        if (covers(own, record.key())) {
-            VersionSignature signature =
-                    signer == null ? storedSignature(snapshot, record) : signer.sign(snapshot, record, order);
-            return new Offer(null, true, signature == null ? UNSIGNED : signature.encode());
+        DocumentKey key = record.key();
+        if (!isForbidden(key)) {
+            return new Offer(List.of(), true, signatureOfStored(snapshot, record, order), false);
         }
-        SignedVersion signed = signedVersion(snapshot, record);
-        boolean sendsStored = hasOwnChange(snapshot, record, signed) && !isWrittenOnlyThroughServer(record.key());
-        return signed != null && remoteVerifies && !isUnreadableByCredential(record.key())
-                ? new Offer(
-                        signed.signedForm(record),
-                        sendsStored,
-                        signed.signature().encode())
-                : new Offer(null, sendsStored, UNSIGNED);
+        List<SignedVersion> all = SignedVersion.of(snapshot.image(), record);
+        boolean sendsStored = hasOwnChange(snapshot, record, all) && !isWrittenOnlyThroughServer(key);
+        if (isUnreadableByCredential(key)) {
+            return new Offer(List.of(), sendsStored, null, false);
+        }
+        Offer carried = offerSigned(record, all);
+        return new Offer(carried.signed, sendsStored, null, carried.hasLapsed);
+    }
+
+    /**
+     * Chooses the maximal ones among the signed versions that the remote peer accepts. A server also gets those whose
+     * permits have lapsed, since only its refusal tells an operator of them.
+     */
+    public Offer offerSigned(Record record, List<SignedVersion> all) {
+        List<SignedVersion> offered = maximal(record, usable(record.key(), all));
+        VersionVector covered = SignedVersion.join(offered, record.vv());
+        List<SignedVersion> lapsed = all.stream()
+                .filter(version -> accepted == AcceptedSigners.ALL
+                        && version.signature().isOfDevice()
+                        && !version.vv(record.vv()).isAtMost(covered))
+                .toList();
+        if (remoteIsServer) {
+            offered.addAll(maximal(record, lapsed));
+        }
+        return new Offer(offered, false, null, !lapsed.isEmpty());
+    }
+
+    /** Returns the versions whose signatures the remote peer accepts now, the highest rank first. */
+    private List<SignedVersion> usable(DocumentKey key, List<SignedVersion> all) {
+        return all.stream()
+                .filter(version ->
+                        (version.signature().isOfDevice() ? accepted == AcceptedSigners.ALL : remoteVerifies())
+                                && rankOf(key, version) > 0)
+                .sorted(Comparator.comparingInt(version -> -rankOf(key, version)))
+                .toList();
+    }
+
+    private int rankOf(DocumentKey key, SignedVersion version) {
+        return verifier.rankOf(authorities, key, version.signature());
+    }
+
+    /** Of equal versions, the first one stays. */
+    private static List<SignedVersion> maximal(Record record, List<SignedVersion> versions) {
+        List<SignedVersion> maximal = new ArrayList<>(versions.size());
+        VersionVector stored = record.vv();
+        for (SignedVersion version : versions) {
+            if (maximal.stream().noneMatch(other -> version.vv(stored).isAtMost(other.vv(stored)))) {
+                maximal.removeIf(other -> other.vv(stored).isAtMost(version.vv(stored)));
+                maximal.add(version);
+            }
+        }
+        return maximal;
+    }
+
+    /** Returns whether this peer passes on a version of the document that a valid permit backs. */
+    public boolean carriesPermitted(DocumentKey key, List<SignedVersion> all) {
+        return usable(key, all).stream().anyMatch(version -> version.signature().isOfDevice());
+    }
+
+    private @Nullable VersionSignature signatureOfStored(Published snapshot, Record record, VersionSigner.Order order) {
+        boolean isNeeded = remoteNeedsSignature(record.key());
+        if (!isServer) {
+            for (SignedVersion version : usable(record.key(), SignedVersion.of(snapshot.image(), record))) {
+                if (version.isCurrent() && (isNeeded || version.signature().isOfDevice())) {
+                    return version.signature();
+                }
+            }
+        }
+        return isNeeded && signer != null && canSign() ? signer.sign(snapshot, record, order) : null;
     }
 
     /**
@@ -140,42 +245,36 @@ public record RelayPolicy(
     }
 
     private boolean withholds(Published snapshot, Record record) {
-        SignedVersion signed = signedVersion(snapshot, record);
-        boolean isSigned = signed != null && signed.isCurrent() && remoteVerifies;
-        return !covers(own, record.key())
+        List<SignedVersion> all = SignedVersion.of(snapshot.image(), record);
+        return isForbidden(record.key())
                 && !isWrittenOnlyThroughServer(record.key())
-                && !isSigned
-                && !hasOwnChange(snapshot, record, signed);
+                && !coverAll(offerSigned(record, all).signed, record)
+                && !hasOwnChange(snapshot, record, all);
     }
 
-    /** Returns null for the signature of a former authority too, since no remote peer would accept it. */
-    private @Nullable SignedVersion signedVersion(Published snapshot, Record record) {
-        SignedVersion signed = SignedVersion.of(snapshot.image(), record);
-        boolean isTrusted = signed != null
-                && authorities.stream()
-                        .anyMatch(key ->
-                                VersionSignature.idOf(key) == signed.signature().authority());
-        return isTrusted ? signed : null;
-    }
-
-    private @Nullable VersionSignature storedSignature(Published snapshot, Record record) {
-        SignedVersion signed = signedVersion(snapshot, record);
-        return signed != null && signed.isCurrent() ? signed.signature() : null;
+    private static boolean coverAll(List<SignedVersion> versions, Record record) {
+        return record.vv().isAtMost(SignedVersion.join(versions, record.vv()));
     }
 
     /**
-     * Returns whether the document may have a change of this store that no server has. Returns true if that is unknown.
+     * Returns whether the document may have a change of this store that no server has, and that no signed version
+     * brings the remote peer. Returns true if that is unknown.
      */
-    private static boolean hasOwnChange(Published snapshot, Record record, @Nullable SignedVersion signed) {
-        VersionVector onServer = signed == null ? VersionVector.EMPTY : signed.vv(record);
-        if (onServer.equals(record.vv())) {
+    public boolean hasOwnChange(Published snapshot, Record record, List<SignedVersion> all) {
+        List<SignedVersion> counted = all.stream()
+                .filter(version -> rankOf(record.key(), version) > VersionVerifier.DEVICE_RANK
+                        || (accepted == AcceptedSigners.ALL
+                                && version.signature().isOfDevice()))
+                .toList();
+        VersionVector vv = record.vv();
+        VersionVector signed = SignedVersion.join(counted, vv);
+        if (signed.equals(vv)) {
             return false;
         }
         Author author = author(snapshot.image(), record.key());
-        VersionVector vv = record.vv();
         return !ChangeValue.of(snapshot.image(), record).isReceived()
                 || IntStream.range(0, vv.size())
-                        .anyMatch(i -> author.owns(vv.actor(i)) && vv.hlc(i) != onServer.get(vv.actor(i)));
+                        .anyMatch(i -> author.owns(vv.actor(i)) && vv.hlc(i) != signed.get(vv.actor(i)));
     }
 
     private static Author author(Image image, DocumentKey key) {
@@ -192,13 +291,19 @@ public record RelayPolicy(
      * @param readTag the tag of the remote peer's read rules for the collection
      */
     public long tag(String collection, long readTag) {
-        long remoteTag = remote.tag(collection);
-        boolean signs = signer != null && remoteVerifies && remoteTag != 0 && remoteTag != readTag;
-        long writeTag = signs ? remoteTag : own.tag(collection);
-        if (writeTag == 0 || readTag == Rules.TAG_NONE || isExempt(collection)) {
+        if (readTag == Rules.TAG_NONE || isExempt(collection)) {
             return readTag;
         }
-        ByteWriter terms = new ByteWriter(24).fixed64(readTag).fixed64(writeTag).u8(remoteVerifies ? 1 : 0);
+        long remoteTag = remote.write().tag(collection);
+        boolean signs = canSign() && remoteTag != 0 && remoteTag != readTag && own.mayWriteSome(collection);
+        long writeTag = signs && isServer ? remoteTag : own.write().tag(collection);
+        if (writeTag == 0 && !signs) {
+            return readTag;
+        }
+        ByteWriter terms = new ByteWriter(24).fixed64(readTag).fixed64(writeTag).u8(remoteVerifies() ? 1 : 0);
+        if (!isServer && accepted == AcceptedSigners.ALL && (signs || isReaderOf(own, collection))) {
+            terms.fixed64(signs ? remoteTag : 0);
+        }
         if (surplus != null) {
             terms.fixed64(surplus.credentialReads.tag(collection));
         }
@@ -213,10 +318,17 @@ public record RelayPolicy(
      * peer. Any thread.
      */
     public boolean lacksSignature(Published snapshot, Record record) {
-        return remoteVerifies
-                && !covers(own, record.key())
-                && (remoteIsServer || !covers(remote, record.key()))
-                && storedSignature(snapshot, record) == null;
+        DocumentKey key = record.key();
+        if (!remoteVerifies()
+                || !isForbidden(key)
+                || !(remoteIsServer || accepted == AcceptedSigners.ALL || !covers(remote.write(), key))) {
+            return false;
+        }
+        // A server's signature is worth fetching in place of one that expires.
+        List<SignedVersion> lasting = usable(key, SignedVersion.of(snapshot.image(), record)).stream()
+                .filter(version -> !remoteIsServer || !version.signature().isOfDevice())
+                .toList();
+        return !coverAll(lasting, record);
     }
 
     /** Returns the version by which the two peers compare the document. Any thread. */

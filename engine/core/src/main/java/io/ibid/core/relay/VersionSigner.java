@@ -1,7 +1,9 @@
 package io.ibid.core.relay;
 
+import io.ibid.core.auth.WritePermit;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Signatures;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.IdOrderScan;
@@ -14,11 +16,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs a server's versions on demand, once for all sessions. A version is signed in one batch with those that the
+ * Signs this peer's versions on demand, once for all sessions. A version is signed in one batch with those that the
  * sender will send next, because the proofs of a batch compress well together. Like read-ahead, the batches grow while
  * their versions are asked for. Loop only.
  */
@@ -38,7 +41,8 @@ public final class VersionSigner {
             @Nullable Delta removals) {}
 
     private final String databaseId;
-    private final int authority;
+    private final Function<Published, byte[]> name;
+    private final SyncThreshold cacheSize;
     private final int generation;
     private final UnaryOperator<byte[]> signer;
 
@@ -54,10 +58,36 @@ public final class VersionSigner {
 
     /** @param generation the number of authorities that the database has had before this one */
     public VersionSigner(String databaseId, PeerKey authority, int generation, UnaryOperator<byte[]> signer) {
-        this.generation = generation;
+        this(
+                databaseId,
+                snapshot -> VersionSignature.nameOf(authority),
+                SyncThreshold.CACHED_SIGNED_VERSIONS,
+                generation,
+                signer);
+    }
+
+    private VersionSigner(
+            String databaseId,
+            Function<Published, byte[]> name,
+            SyncThreshold cacheSize,
+            int generation,
+            UnaryOperator<byte[]> signer) {
         this.databaseId = databaseId;
-        this.authority = VersionSignature.idOf(authority);
+        this.name = name;
+        this.cacheSize = cacheSize;
+        this.generation = generation;
         this.signer = signer;
+    }
+
+    /** Returns a signer for the user and the device of the permit. */
+    public static VersionSigner ofDevice(String databaseId, WritePermit permit, Signatures deviceKey) {
+        long signerId = KnownPermits.signerIdOf(permit);
+        return new VersionSigner(
+                databaseId,
+                snapshot -> VersionSignature.nameOf(signerId, snapshot.storeId()),
+                SyncThreshold.DEVICE_CACHED_SIGNED_VERSIONS,
+                0,
+                deviceKey::sign);
     }
 
     int generation() {
@@ -77,11 +107,11 @@ public final class VersionSigner {
             long size = SyncThreshold.SIGNED_BATCH_VERSIONS.cap(2 * requestsSinceBatch);
             List<Record> batch =
                     order == Order.BY_ID ? batchById(snapshot, record, size) : batchByCommit(snapshot, record, size);
-            signed = signBatch(batch, order);
+            signed = signBatch(name.apply(snapshot), batch, order);
             requestsSinceBatch = 0;
         }
         remember(key, signed);
-        return new VersionSignature(signed.batch.proof(authority, signed.leaf), signed.removals);
+        return new VersionSignature(signed.batch.proof(signed.leaf), signed.removals);
     }
 
     /** Returns the record, and the unsigned ones among the next changes of its collection. */
@@ -125,7 +155,7 @@ public final class VersionSigner {
     }
 
     /** Signs the records in one batch, and returns the signature of the first. */
-    private Signed signBatch(List<Record> records, Order order) {
+    private Signed signBatch(byte[] signerName, List<Record> records, Order order) {
         List<byte[]> leaves = new ArrayList<>();
         List<@Nullable Delta> removals = new ArrayList<>();
         for (Record record : records) {
@@ -133,7 +163,7 @@ public final class VersionSigner {
             leaves.add(MerkleBatch.leaf(record.key(), form));
             removals.add(VersionSignature.removalsOf(form));
         }
-        MerkleBatch batch = new MerkleBatch(databaseId, leaves, signer);
+        MerkleBatch batch = new MerkleBatch(databaseId, signerName, leaves, signer);
         for (int i = 1; i < records.size(); i++) {
             remember(
                     new CacheKey(records.get(i).key(), order),
@@ -144,7 +174,7 @@ public final class VersionSigner {
 
     private void remember(CacheKey key, Signed signed) {
         cache.putLast(key, signed);
-        if (SyncThreshold.CACHED_SIGNED_VERSIONS.isExceededBy(cache.size())) {
+        if (cacheSize.isExceededBy(cache.size())) {
             cache.pollFirstEntry();
         }
     }

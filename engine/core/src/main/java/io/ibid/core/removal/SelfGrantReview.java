@@ -105,25 +105,30 @@ public final class SelfGrantReview {
                     Apply.preview(state.image(), change),
                     new UnitAuthors(state, LoginLedger.of(head).index(state)));
             AuthorSets sets = new AuthorSets(head, memberships);
-            new SelfGrantRule(head, sets, documents).findForbidden(sendingUser).forEach((key, authors) -> {
-                Set<String> users = new TreeSet<>();
-                authors.forEach(author -> users.add(author.login().user()));
-                Mistake mistake = documents.changesOf(
-                        key,
-                        users,
-                        field -> authors.stream()
-                                .anyMatch(author -> sets.readsField(author.login(), key.collection(), field)));
-                if (mistake == null) {
-                    return;
-                }
-                if (hasRoomToUndo(mistake, documents.merged(key).merged())) {
-                    undone.put(key, mistake);
-                    authors.forEach(author -> losses.add(lossOf(key, author)));
-                } else {
-                    Objects.requireNonNull(positions.get(key)).forEach(change.accepted()::clear);
-                    refusals.add(Refusals.Reason.BOUNDS, key);
-                }
-            });
+            // A removed user can deliver a self-grant under the signature of a neighbour who has merged it.
+            boolean isSendersRight =
+                    positions.keySet().stream().allMatch(change.unit().reception()::admits);
+            new SelfGrantRule(head, sets, documents)
+                    .findForbidden(isSendersRight ? sendingUser : null)
+                    .forEach((key, authors) -> {
+                        Set<String> users = new TreeSet<>();
+                        authors.forEach(author -> users.add(author.login().user()));
+                        Mistake mistake = documents.changesOf(
+                                key,
+                                users,
+                                field -> authors.stream()
+                                        .anyMatch(author -> sets.readsField(author.login(), key.collection(), field)));
+                        if (mistake == null) {
+                            return;
+                        }
+                        if (hasRoomToUndo(mistake, documents.merged(key).merged())) {
+                            undone.put(key, mistake);
+                            authors.forEach(author -> losses.add(lossOf(key, author)));
+                        } else {
+                            Objects.requireNonNull(positions.get(key)).forEach(change.accepted()::clear);
+                            refusals.add(Refusals.Reason.BOUNDS, key);
+                        }
+                    });
         }
         return undone;
     }

@@ -76,11 +76,15 @@ final class SelfGrantRule {
         this.keys = new TreeSet<>(documents.keys());
     }
 
-    /** Returns the authors of the forbidden self-grants in each document. */
-    SortedMap<DocumentKey, List<AuthorLogin>> findForbidden(String sendingUser) {
+    /**
+     * Returns the authors of the forbidden self-grants in each document.
+     *
+     * @param sendingUser null if the sender's own right does not cover all documents
+     */
+    SortedMap<DocumentKey, List<AuthorLogin>> findForbidden(@Nullable String sendingUser) {
         SortedMap<DocumentKey, List<AuthorLogin>> forbidden = new TreeMap<>();
         int unattributed = attributeEvents();
-        if (unattributed == 0 && byUser.keySet().stream().allMatch(sendingUser::equals)) {
+        if (unattributed == 0 && byUser.keySet().stream().allMatch(user -> user.equals(sendingUser))) {
             return forbidden; // the session has checked the sender's own rights before the unit
         }
         List<UserChanges> users = new ArrayList<>(byUser.values());

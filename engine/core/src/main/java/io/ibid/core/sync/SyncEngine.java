@@ -3,6 +3,7 @@ package io.ibid.core.sync;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
+import io.ibid.core.auth.WritePermit;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Env;
@@ -15,9 +16,12 @@ import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.mesh.MeshLinks;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.relay.KnownPermits;
+import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.relay.VersionVerifier;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Commit;
+import io.ibid.core.store.LocalState;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.decision.HintFields;
 import io.ibid.core.store.decision.Reaper;
@@ -113,8 +117,11 @@ public final class SyncEngine {
                     env,
                     published,
                     () -> intercepted(writer),
-                    new Access(config.peerKey(), config.isServer()),
-                    new VersionVerifier(config.databaseId(), env.signatures()),
+                    new Access(
+                            config.peerKey(),
+                            config.isServer(),
+                            new VersionVerifier(
+                                    config.databaseId(), env.signatures(), new KnownPermits(env.clock()::wallMs))),
                     new Subscriptions(
                             routing, env.timers(), deliveries::expectRemotePeer, this::onSubscriptionsChanged),
                     routing,
@@ -241,6 +248,8 @@ public final class SyncEngine {
     /** Applies this peer's own login. Sessions restart if it changes what they accept or announce. */
     public void setLogin(Login login, Permissions own) {
         Login before = host.access().login();
+        boolean isSameSigner = login.grant().userId().equals(before.grant().userId())
+                && login.permits().isEmpty() == before.permits().isEmpty();
         boolean isSameLogin = login.grant().userId().equals(before.grant().userId())
                 && login.authorities().equals(before.authorities())
                 && (login.sets() == null) == (before.sets() == null)
@@ -248,10 +257,13 @@ public final class SyncEngine {
         boolean isSameCredential =
                 isSameLogin && login.grant().permissions().equals(before.grant().permissions());
         host.access().setLogin(login);
-        if (!isSameCredential) {
+        if (!isSameCredential || !isSameSigner) {
             sessions.all().stream()
-                    .filter(session -> !isSameLogin || !session.followsOwnSets())
+                    .filter(session -> !isSameLogin || !isSameSigner || !session.followsOwnSets())
                     .forEach(session -> session.fail(FaultCode.STOPPING, "the session restarts with a new login"));
+        }
+        if (host.access().isDevice()) {
+            usePermits(login.permits(), isSameSigner);
         }
         if (!isSameLogin && login.sets() != null) {
             receivers.onOtherSets();
@@ -261,6 +273,35 @@ public final class SyncEngine {
             warnOfUnreadableSubscriptions();
             interestListener.run();
         }
+    }
+
+    private void usePermits(List<WritePermit> own, boolean isSameSigner) {
+        if (!isSameSigner) {
+            host.access()
+                    .setSigner(
+                            own.isEmpty()
+                                    ? null
+                                    : VersionSigner.ofDevice(
+                                            host.config().databaseId(),
+                                            own.getFirst(),
+                                            host.env().signatures()));
+        }
+        own.forEach(permits()::addOwn);
+        onPermitAdded();
+    }
+
+    /** Makes this device store the permits that it receives, and loads the earlier ones. Must precede {@link #start}. */
+    public void storePermitsIn(LocalState state) {
+        // A permit arrives within a session's event, which must not cause another.
+        permits().storeIn(state, () -> host.env().timers().after(0, this::onPermitAdded));
+    }
+
+    private void onPermitAdded() {
+        sessions.all().forEach(Session::onPermitAdded);
+    }
+
+    private KnownPermits permits() {
+        return host.access().verifier().permits();
     }
 
     /** Applies other values of this peer's own sets, under the same login. */
@@ -297,6 +338,7 @@ public final class SyncEngine {
     /** Sets where new sessions look up whether the remote peer's grant is revoked. */
     public void setRevocations(Revocation.Lookup revocations) {
         sessions.setRevocations(revocations);
+        permits().setRevocations(revocations);
     }
 
     /** Sets where new sessions look up the sets of the remote peer's login. */
@@ -306,6 +348,7 @@ public final class SyncEngine {
 
     /** Ends the sessions for whose login the lookup finds a revocation. */
     public void endRevoked(Revocation.Lookup revocations) {
+        permits().onRevocationsChanged();
         sessions.endRevoked(revocations);
     }
 

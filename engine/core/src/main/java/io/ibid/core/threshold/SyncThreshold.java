@@ -335,6 +335,19 @@ public enum SyncThreshold implements Threshold {
     /** Withheld documents that a session remembers for the diagnosis; beyond it the oldest is dropped. */
     REMEMBERED_WITHHELD_DOCUMENTS(Range.limit(32)),
 
+    // ---- the signatures of devices, and their permits
+
+    /** Like {@link #CACHED_SIGNED_VERSIONS}, for a device. */
+    DEVICE_CACHED_SIGNED_VERSIONS(Range.limit(2_048)),
+    /** Signed versions that a reader keeps of one document; a further concurrent one is merged, but not passed on. */
+    SIGNED_VERSIONS_PER_DOCUMENT(Range.limit(8)),
+    /** Permits with different rules that a peer keeps of one user on one device; beyond it the oldest is dropped. */
+    PERMITS_PER_SIGNER(Range.limit(8)),
+    /** The size of all permits that a peer keeps; beyond it the one that has arrived first is dropped. */
+    KNOWN_PERMITS_BYTES(Range.limit(4 << 20)),
+    /** Documents that a session offers again when a lapsed permit is renewed. */
+    LAPSED_DOCUMENTS(Range.limit(5_000)),
+
     // ---- the diagnosis of sync
 
     /** Time for which a rejected incoming connection is reported. It is longer than the remote peer's backoff. */

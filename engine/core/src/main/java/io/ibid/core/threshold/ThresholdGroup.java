@@ -17,6 +17,7 @@ public enum ThresholdGroup {
     TABLE(DiskThreshold.TABLE_BLOCK_BYTES),
     SYNC(SyncThreshold.values()[0]),
     RELAY(SyncThreshold.SIGNED_BATCH_VERSIONS),
+    PERMIT(SyncThreshold.DEVICE_CACHED_SIGNED_VERSIONS),
     DIAGNOSIS(SyncThreshold.REJECTION_REPORTED_MS),
     MEMBERSHIP(SyncThreshold.SET_VALUES),
     CHANNEL(ChannelThreshold.values()[0]),

@@ -38,6 +38,7 @@ class ApplyTest {
                         unit.repeated(),
                         unit.behind(),
                         unit.absent(),
+                        unit.signatories(),
                         -1,
                         unit.late(),
                         unit.undone(),

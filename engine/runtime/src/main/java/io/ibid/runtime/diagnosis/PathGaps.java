@@ -21,7 +21,6 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -187,10 +186,6 @@ final class PathGaps {
         private final IdSet ids;
         private final Interest least;
 
-        // The result of the search from the servers. It is null until it is needed.
-        private @Nullable Map<Node, Node> toServer;
-        private @Nullable Map<Node, Node> fromServer;
-
         Demand(String collection, IdSet ids, Interest least) {
             this.collection = collection;
             this.hash = Topic.whole(collection).collection();
@@ -209,13 +204,11 @@ final class PathGaps {
             if (!isWantedBy(start) && !isOfferedBy(start)) {
                 return;
             }
-            blockers(start, this::isRelayedBy).forEach((end, blocker) -> {
-                if (blocker != start) {
-                    Node relay = blockerBetween(start, end, blocker);
-                    relay = relay != null ? relay : blockerBetween(end, start, blocker);
-                    if (relay != null && (start == self || relay == self)) {
-                        addGap(start, relay, end);
-                    }
+            blockers(start).forEach((end, blocker) -> {
+                if (blocker != start
+                        && (start == self || blocker == self)
+                        && (needs(end, start) || needs(start, end))) {
+                    addGap(start, blocker, end);
                 }
             });
         }
@@ -224,21 +217,21 @@ final class PathGaps {
          * Searches the graph from one end, and prefers paths through relays. Returns for each node the first peer on
          * its path that does not relay, or the start if there is no such peer.
          */
-        private Map<Node, Node> blockers(Node start, Predicate<Node> isRelay) {
+        private Map<Node, Node> blockers(Node start) {
             Map<Node, Node> blockers = new LinkedHashMap<>();
             blockers.put(start, start);
             Deque<Node> queue = new ArrayDeque<>(List.of(start));
             while (!queue.isEmpty()) {
                 Node node = queue.removeFirst();
                 Node blocker = blockers.getOrDefault(node, start);
-                if (blocker == start && !isRelay.test(node)) {
+                if (blocker == start && !isRelayedBy(node)) {
                     blocker = node;
                 }
                 for (Node next : node.links) {
                     if (blockers.putIfAbsent(next, blocker) != null) {
                         continue;
                     }
-                    if (blocker == start && isRelay.test(next)) {
+                    if (blocker == start && isRelayedBy(next)) {
                         queue.addFirst(next);
                     } else {
                         queue.addLast(next);
@@ -246,30 +239,6 @@ final class PathGaps {
                 }
             }
             return blockers;
-        }
-
-        /**
-         * Returns the relay that keeps the sender's documents from the receiver. Returns null if the sender has no
-         * documents for it, or if they arrive through a server.
-         *
-         * @param direct the first peer between the two that does not relay
-         */
-        private @Nullable Node blockerBetween(Node sender, Node receiver, Node direct) {
-            if (!needs(receiver, sender)) {
-                return null;
-            }
-            if (toServer == null || fromServer == null) {
-                toServer = blockers(server, this::isRelayedBy);
-                fromServer = blockers(server, this::areSignedEntriesRelayedBy);
-            }
-            if (toServer.get(sender) != server || !receiver.known.isAnnounced()) {
-                return direct;
-            }
-            Node blocker = fromServer.get(receiver);
-            if (blocker == server) {
-                return null;
-            }
-            return areSignedEntriesRelayedBy(direct) ? blocker : direct;
         }
 
         /**
@@ -308,16 +277,9 @@ final class PathGaps {
                     && node.rights().write().covers(hash, ids);
         }
 
+        /** A reader passes on signed versions. {@link UnsignedRelayCheck} finds the documents that lack a signature. */
         private boolean isRelayedBy(Node node) {
-            return isSubscribedBy(node)
-                    && mayCover(node.rights().read())
-                    && mayCover(node.rights().write());
-        }
-
-        private boolean areSignedEntriesRelayedBy(Node node) {
-            return node.known.isAnnounced()
-                    ? isSubscribedBy(node) && mayCover(node.rights().read())
-                    : isRelayedBy(node);
+            return isSubscribedBy(node) && mayCover(node.rights().read());
         }
 
         /**

@@ -67,7 +67,7 @@ final class RelayCheck {
                 "it may not pass on their documents of " + collection
                         + (facts.sync().ownPermissions().read().namesSets(ends.collection())
                                 ? ": its user is no member, or its credential for neighbours does not hold that membership"
-                                : ": its login lacks the permission to read or to write them");
+                                : ": its login lacks the permission to read them");
         };
         return new Finding(
                 gap.obstacle() == PathGaps.Obstacle.PERMISSIONS ? Cause.RELAY_NOT_PERMITTED : Cause.NARROW_RELAY,

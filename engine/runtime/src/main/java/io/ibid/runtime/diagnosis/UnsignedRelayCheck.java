@@ -45,9 +45,10 @@ final class UnsignedRelayCheck {
     }
 
     private static Finding finding(Facts facts, Neighbour neighbour, DocumentKey key) {
-        String obstacle = neighbour.peer().supportsSignedVersions()
-                ? "no server has signed the version of document " + key.id() + " that it holds"
-                : "that peer needs an upgrade to accept signed versions";
+        String obstacle = neighbour.peer().supportsPermits()
+                ? "its version of document " + key.id()
+                        + " has no valid signature: the writer's login has ended, or is from before 0.7.0"
+                : "that peer needs an upgrade and a new login to accept what devices have signed";
         String message = "This peer cannot pass on documents of " + quoted(key.collection()) + " to "
                 + facts.name(neighbour.peer().peerKey()) + ", because its login may not write them and " + obstacle
                 + ".";

@@ -2,6 +2,7 @@ package io.ibid.runtime.login;
 
 import io.ibid.core.auth.Attestation;
 import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.WritePermit;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.error.IbidException;
@@ -48,6 +49,9 @@ public record EncodedCredential(
 
     /** The empty certificate extension of a login with sets. Its grant may be outdated, so the server rejects it. */
     public static final String SETS_OID = GRANT_HASH_OID + ".4";
+
+    /** The certificate extension with the signature of the grant's {@link WritePermit}. */
+    public static final String PERMIT_OID = GRANT_HASH_OID + ".5";
 
     /** These extensions are octet strings, whose content follows a tag and a length. */
     public static final int CONTENT_OFFSET = 2;
@@ -141,6 +145,16 @@ public record EncodedCredential(
     public @Nullable Attestation attestation() {
         byte[] signature = contentOf(new CertificateFields(certificate).extension(ATTESTATION_OID), Signatures.BYTES);
         return signature == null ? null : Attestation.of(grant, signature);
+    }
+
+    @Override
+    public @Nullable WritePermit permit() {
+        CertificateFields fields = new CertificateFields(certificate);
+        byte[] signature = contentOf(fields.extension(PERMIT_OID), Signatures.BYTES);
+        return signature == null
+                ? null
+                : WritePermit.of(
+                        authorityKey(), fields.publicKey(), grant, fields.extension(SETS_OID) != null, signature);
     }
 
     @Override

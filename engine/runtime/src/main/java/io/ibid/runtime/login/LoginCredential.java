@@ -2,9 +2,12 @@ package io.ibid.runtime.login;
 
 import io.ibid.core.auth.Attestation;
 import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.WritePermit;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.Value;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +35,18 @@ public interface LoginCredential {
     /** Returns the attestation in the certificate; null if the server issues none. */
     @Nullable
     Attestation attestation();
+
+    /** Returns the permit in the certificate; null if the server issues none. */
+    @Nullable
+    WritePermit permit();
+
+    /** Returns the permits of all trusted CAs, since a receiver may trust only one of them. */
+    default List<WritePermit> permits() {
+        LoginCredential successor = successor();
+        return Stream.of(permit(), successor == null ? null : successor.permit())
+                .filter(Objects::nonNull)
+                .toList();
+    }
 
     /** Returns the key that signs the server's revocations. */
     PeerKey authorityKey();

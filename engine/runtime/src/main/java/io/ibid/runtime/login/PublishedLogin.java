@@ -61,7 +61,12 @@ final class PublishedLogin {
     Login login() {
         return credential == null
                 ? Login.NONE
-                : new Login(credential.grant(), credential.authorityKeys(), credential.attestation(), sets);
+                : new Login(
+                        credential.grant(),
+                        credential.authorityKeys(),
+                        credential.attestation(),
+                        sets,
+                        credential.permits());
     }
 
     /** Logs the limits that the sets have reached since the former login. */

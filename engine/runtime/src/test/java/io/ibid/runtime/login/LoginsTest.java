@@ -7,6 +7,7 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.LoginSets;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.auth.WritePermit;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
@@ -39,6 +40,11 @@ class LoginsTest {
     private Logins logins = open();
 
     private record Credential(String user) implements LoginCredential {
+        @Override
+        public @Nullable WritePermit permit() {
+            return null;
+        }
+
         static @Nullable Credential read(Value.Struct fields) {
             return fields.get("certificate") instanceof Value.Text(String user) ? new Credential(user) : null;
         }

@@ -501,6 +501,11 @@ public final class DeviceCredentials {
         }
 
         @Override
+        public boolean holdsLoginsWithSets() {
+            return hold.logins() != RestoreHold.HeldLogins.NONE;
+        }
+
+        @Override
         public Membership ofLogin(PermissionsTemplate template, String user, long loginMs, LongSupplier wallMs) {
             return memberships.of(template, user, loginMs);
         }

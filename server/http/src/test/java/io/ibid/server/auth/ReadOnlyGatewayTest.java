@@ -38,6 +38,7 @@ final class ReadOnlyGatewayTest {
     private Ditto gateway;
     private Ditto till;
     private Ditto kitchen;
+    private String tillAddress;
 
     @BeforeEach
     void startServer() throws IOException {
@@ -61,9 +62,10 @@ final class ReadOnlyGatewayTest {
         kitchen = loggedIn("kitchen");
         server.close();
         server = ShopFixture.server(folder, provider);
-        provider.replies(200, ShopFixture.grant(gatewayWrites));
+        provider.replies(200, ShopFixture.grant(gatewayWrites).replace("'ann'", "'boss'"));
         gateway = loggedIn("gateway");
-        start(kitchen, List.of(start(till, List.of(start(gateway, List.of())))));
+        tillAddress = start(till, List.of(start(gateway, List.of())));
+        start(kitchen, List.of(tillAddress));
     }
 
     private Ditto loggedIn(String name) {
@@ -115,14 +117,27 @@ final class ReadOnlyGatewayTest {
     }
 
     @Test
-    void a_relay_names_the_unsigned_versions_that_it_got_from_a_writer() throws IOException {
+    void a_gateway_that_may_write_signs_for_the_apps_behind_it() throws IOException {
+        openShop("menu");
+        changeAtServer("INSERT INTO menu DOCUMENTS ({'_id': 'tea', 'price': 2})", kitchen);
+        rows(gateway, "UPDATE menu SET price = 3");
+        Wait.until(() -> rows(kitchen, MENU).equals(List.of("{\"_id\":\"tea\",\"price\":3}")));
+    }
+
+    @Test
+    void a_relay_names_the_versions_whose_signer_is_revoked() throws IOException {
         openShop("menu");
         changeAtServer("INSERT INTO menu DOCUMENTS ({'_id': 'tea', 'price': 2})", till);
+        server.call("POST", "/api/v5/auth/revocations", "{'filter':'userID = :u','args':{'u':'boss'}}");
+        provider.replies(200, ShopFixture.grant("orders"));
+        Ditto bar = loggedIn("bar");
+        server.close();
+        server = ShopFixture.server(folder, provider);
+        start(bar, List.of(tillAddress));
 
-        String finding = "SELECT cause, message FROM system:sync_diagnosis WHERE message LIKE '%no server has signed%'";
+        String finding = "SELECT cause, message FROM system:sync_diagnosis WHERE message LIKE '%no valid signature%'";
         Wait.until(() -> !rows(till, finding).isEmpty());
         assertThat(rows(till, finding).getFirst()).contains("relay_not_permitted", "menu", "tea");
-        assertThat(rows(gateway, finding)).isEmpty();
-        assertThat(rows(kitchen, MENU)).isEmpty();
+        assertThat(rows(bar, MENU)).isEmpty();
     }
 }

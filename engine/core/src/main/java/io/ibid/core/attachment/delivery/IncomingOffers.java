@@ -128,7 +128,7 @@ final class IncomingOffers {
         if (destinations.isServer()) {
             return offer.isDue() ? Outcome.UNREFERENCED : Outcome.DECLINED;
         }
-        if (offer.ttl() == 0 || !offer.isConfirmed() || !link.mayWrite(document)) {
+        if (offer.ttl() == 0 || !offer.isConfirmed() || !(link.mayWrite(document) || link.mayRead(document))) {
             return Outcome.DECLINED;
         }
         for (AttachmentPeer next : routes.towardServer(document, true)) {
@@ -164,7 +164,7 @@ final class IncomingOffers {
             tick.schedule(TICK_MS);
             fetches.fetchFrom(List.of(peer), BlobCodec.TTL_MAX, offer.id(), added);
         } else {
-            next.send(offer.forwarded());
+            next.send(offer.forwarded(peer.link().mayWrite(offer.document())));
         }
         return null;
     }
@@ -172,7 +172,10 @@ final class IncomingOffers {
     void on(AttachmentPeer peer, Receipt receipt) {
         Accepted forwarded = find(receipt.id(), receipt.document());
         if (forwarded != null && forwarded.next == peer) {
-            finish(forwarded, receipt.outcome());
+            // The sender believes a writer, which must not lend its word to a reader.
+            boolean isHearsay =
+                    destinations.mayWrite(receipt.document()) && !Routes.isTrusted(peer.link(), receipt.document());
+            finish(forwarded, isHearsay ? Outcome.DECLINED : receipt.outcome());
         }
     }
 

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,12 @@ final class OutgoingOffers {
      * store.
      */
     private final Set<AttachmentId> tooLarge = new ConcurrentSkipListSet<>();
+
+    /**
+     * The blobs that are delivered by the word of a reader, which could be false. They stay undelivered, and are offered
+     * only to peers whose receipts count.
+     */
+    private final Set<Reference> claimedByReader = new TreeSet<>();
 
     private @Nullable Entry position;
 
@@ -155,8 +162,12 @@ final class OutgoingOffers {
         }
     }
 
-    private void answered(Offered offered, Outcome outcome) {
+    private void answered(Offered offered, Outcome claimed) {
         Entry entry = offered.entry;
+        Outcome outcome = Routes.isTrusted(offered.peer.link(), entry.document()) ? claimed : Outcome.DECLINED;
+        if (outcome != claimed && !ATTACHMENT_LISTED_ROWS.isReachedBy(claimedByReader.size())) {
+            claimedByReader.add(entry.reference());
+        }
         if (outcome == Outcome.STORED || outcome == Outcome.OBSOLETE) {
             release(entry);
             return;
@@ -191,10 +202,12 @@ final class OutgoingOffers {
 
     void onGivenUp(Reference token) {
         tooLarge.remove(token.id());
+        claimedByReader.remove(token);
     }
 
     private void release(Entry entry) {
         tooLarge.remove(entry.id());
+        claimedByReader.remove(entry.reference());
         pending.put(entry.reference(), new Releasing());
         undelivered.release(entry, () -> {
             pending.remove(entry.reference());
@@ -287,6 +300,11 @@ final class OutgoingOffers {
         List<AttachmentPeer> receivers = routes.towardServer(entry.document(), !endsAtPeer);
         if (endsAtPeer && (isDue || fetcher != null)) {
             receivers = routes.neighbours(entry.document());
+        }
+        if (claimedByReader.contains(entry.reference())) {
+            receivers = receivers.stream()
+                    .filter(peer -> Routes.isTrusted(peer.link(), entry.document()))
+                    .toList();
         }
         if (receivers.isEmpty()) {
             return;

@@ -37,7 +37,7 @@ final class Routes {
         List<AttachmentPeer> servers = fetches.peers().stream()
                 .filter(peer -> isServer(peer.link()) && peer.link().isInScope(document.collection()))
                 .toList();
-        List<AttachmentPeer> neighbours = servers.isEmpty() ? neighbours(document) : List.of();
+        List<AttachmentPeer> neighbours = servers.isEmpty() ? carriers(document) : List.of();
         if (neighbours.isEmpty()) {
             return servers;
         }
@@ -49,11 +49,15 @@ final class Routes {
         return leading.isEmpty() && guesses ? neighbours : leading;
     }
 
-    /**
-     * Returns the devices that may carry the document. Their receipts are trusted, since they could delete the document
-     * anyway.
-     */
+    /** Returns the devices at which the delivery of a blob can end. */
     List<AttachmentPeer> neighbours(DocumentKey document) {
+        return carriers(document).stream()
+                .filter(peer -> isTrusted(peer.link(), document))
+                .toList();
+    }
+
+    /** Returns the devices that may carry the document. */
+    private List<AttachmentPeer> carriers(DocumentKey document) {
         if (destinations.isServer() || destinations.isBeyondCredential(document)) {
             return List.of();
         }
@@ -61,7 +65,12 @@ final class Routes {
                 .filter(peer -> !peer.link().isServer()
                         && peer.link().isInScope(document.collection())
                         && peer.link().mayRead(document)
-                        && peer.link().mayWrite(document))
+                        && (peer.link().mayWrite(document) || peer.link().relaysAsReader()))
                 .toList();
+    }
+
+    /** Returns whether the remote peer's receipts are believed. A writer could delete the document anyway. */
+    static boolean isTrusted(ChannelLink link, DocumentKey document) {
+        return link.mayWrite(document);
     }
 }

@@ -17,6 +17,7 @@ import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.ReferenceTrust.Reference;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.image.UndeliveredBlobTable.Entry;
 import io.ibid.core.store.image.UndeliveredBlobTable.Version;
@@ -160,16 +161,13 @@ final class UndeliveredBlobs {
             boolean isOnServer,
             List<BlobMessage.Offer> offers,
             Consumer<Decided> done) {
-        Predicate<DocumentKey> passesOn = document -> !isOnServer
-                && destinations.isExpected(document.collection())
-                && !destinations.endsAtPeer(document.collection())
-                && destinations.mayWrite(document);
         List<SidePut> audits =
                 emptyAudits.stream().map(UndeliveredBlobTable::audit).toList();
         writer.submitBlob(
                 head -> {
                     UndeliveredBlobTable entries =
                             new UndeliveredBlobTable(head.newest().image());
+                    Predicate<DocumentKey> passesOn = document -> !isOnServer && passesOn(head.newest(), document);
                     List<SidePut> added = new ArrayList<>();
                     addEntries(head.newest(), id, passesOn, added);
                     for (BlobMessage.Offer offer : offers) {
@@ -184,6 +182,18 @@ final class UndeliveredBlobs {
                     return added.isEmpty() ? head.beside(puts) : head.localState(puts);
                 },
                 done);
+    }
+
+    /** Returns whether this peer delivers the document to a server: as a writer, or under another device's signature. */
+    private boolean passesOn(Published newest, DocumentKey document) {
+        if (!destinations.isExpected(document.collection()) || destinations.endsAtPeer(document.collection())) {
+            return false;
+        }
+        Record record = destinations.mayWrite(document) ? null : newest.record(document);
+        return record == null
+                ? destinations.mayWrite(document)
+                : SignedVersion.of(newest.image(), record).stream()
+                        .anyMatch(version -> version.signature().isOfDevice());
     }
 
     /** Removes the entry of a blob that is delivered. */

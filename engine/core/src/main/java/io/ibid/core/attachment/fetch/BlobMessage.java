@@ -99,9 +99,13 @@ public sealed interface BlobMessage {
             boolean endsAtPeer)
             implements BlobMessage {
 
-        /** Returns the offer for the next hop. Only a server can accept a forwarded offer. */
-        public Offer forwarded() {
-            return new Offer(id, document, length, root, version, ttl - 1, isDue, isConfirmed, false);
+        /**
+         * Returns the offer for the next hop. Only a server can accept a forwarded offer.
+         *
+         * @param isFromWriter otherwise the server must have the token, so that a reader cannot upload under the relay's right
+         */
+        public Offer forwarded(boolean isFromWriter) {
+            return new Offer(id, document, length, root, version, ttl - 1, isDue && isFromWriter, isConfirmed, false);
         }
     }
 

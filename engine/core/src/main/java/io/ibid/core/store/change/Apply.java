@@ -43,6 +43,7 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordWriter;
+import io.ibid.core.store.record.Signatory;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.threshold.StoreThreshold;
@@ -148,7 +149,7 @@ public final class Apply {
         Held held = load(key);
         Document before = held.document().copy();
         for (IncomingUnit.Staged staged : deltas) {
-            held = merge(held, staged, 0);
+            held = merge(held, staged, 0, null);
         }
         EvictedVersion evicted = EvictedVersion.find(base, key);
         return new MergedEvents(
@@ -158,9 +159,9 @@ public final class Apply {
                 evicted == null ? VersionVector.EMPTY : evicted.version());
     }
 
-    /** Adds the entries of a document that is absent to {@link #batch()}. */
+    /** Adds the entries of a document that is absent to {@link #batch()}. Its signature, if any, must be verified. */
     void addNew(IncomingUnit.Staged staged, int sender) {
-        receive(staged, true, sender);
+        receive(staged, true, sender, null);
     }
 
     Batch batch() {
@@ -392,14 +393,15 @@ public final class Apply {
     /**
      * A document into which deltas of the unit have been merged. It is written once, after its last delta.
      *
-     * @param signed the last delta whose signature is to be stored
+     * @param signed the signed versions that have arrived, each with its signed form
      */
     private record Held(
-            @Nullable Record record,
-            Document document,
-            boolean changed,
-            int origin,
-            IncomingUnit.@Nullable Staged signed) {}
+            @Nullable Record record, Document document, boolean changed, int origin, List<SignedVersion> signed) {
+
+        Held(@Nullable Record record, Document document) {
+            this(record, document, false, 0, List.of());
+        }
+    }
 
     private void unit(Change.Unit unit) {
         int sender = base.names().stores.number(unit.unit().sender());
@@ -419,7 +421,12 @@ public final class Apply {
                         addRepair(staged.key());
                     }
                 } else if (!unit.repeated().contains(position)) {
-                    receive(staged, sameState && unit.absent().get(position), sender);
+                    Signatory signer = unit.signatories().at(position);
+                    receive(
+                            ifVerified(staged, signer),
+                            sameState && unit.absent().get(position),
+                            sender,
+                            signer);
                 }
             }
             for (int[] chain : unit.repeated().chains()) {
@@ -427,7 +434,8 @@ public final class Apply {
                 Held held = load(key);
                 for (int link : chain) {
                     if (unit.accepted().get(link)) {
-                        held = merge(held, deltas.again(link), sender);
+                        Signatory signer = unit.signatories().at(link);
+                        held = merge(held, ifVerified(deltas.again(link), signer), sender, signer);
                     }
                 }
                 write(key, held);
@@ -449,14 +457,25 @@ public final class Apply {
         }
     }
 
+    /** Drops a signature that the decision has not verified. */
+    private static IncomingUnit.Staged ifVerified(IncomingUnit.Staged staged, @Nullable Signatory signer) {
+        return signer == null ? staged.signed(null) : staged;
+    }
+
     /** Applies the only delta of a document. */
-    private void receive(IncomingUnit.Staged staged, boolean absent, int sender) {
+    private void receive(IncomingUnit.Staged staged, boolean absent, int sender, @Nullable Signatory signer) {
         PlainDocument plain = staged.plain();
         if (absent && plain != null && !hasPast(staged.key()) && mistakeIn(staged.key()) == null) {
-            insert(staged.key(), plain, sender, signedVersion(staged, plain.vv()));
+            VersionSignature signature = signatures().keepsSignatures() ? staged.signature() : null;
+            insert(
+                    staged.key(),
+                    plain,
+                    sender,
+                    signature == null ? List.of() : List.of(new SignedVersion(signature, null)));
+            returnSignature(staged.key(), signer);
         } else {
             Held held = absent ? absent(staged.key()) : load(staged.key());
-            write(staged.key(), merge(held, staged, sender));
+            write(staged.key(), merge(held, staged, sender, signer));
         }
     }
 
@@ -466,7 +485,7 @@ public final class Apply {
     }
 
     /** Stores a document that is entirely new to this store, without a merge. */
-    private void insert(DocumentKey key, PlainDocument document, int sender, @Nullable SignedVersion signed) {
+    private void insert(DocumentKey key, PlainDocument document, int sender, List<SignedVersion> signed) {
         tables.write(
                 tables.collection(key.collection()),
                 key,
@@ -477,6 +496,15 @@ public final class Apply {
                 new ChangeValue(false, sender, false, 0, signed));
         flushIfFull();
         touch(key, sender);
+    }
+
+    /** A device's signature expires. So a server sends its own to the reader that has delivered the version. */
+    private void returnSignature(DocumentKey key, @Nullable Signatory signer) {
+        if (signer instanceof Signatory.DeviceUser
+                && !signatures().keepsSignatures()
+                && !((Change.Unit) change).unit().reception().admits(key)) {
+            addRepair(key);
+        }
     }
 
     /** Stores a repair, because the sender has an older version of the document. */
@@ -493,7 +521,7 @@ public final class Apply {
 
     private Held load(DocumentKey key) {
         Record record = base.record(key);
-        return record == null ? absent(key) : new Held(record, mergeable(record), false, 0, null);
+        return record == null ? absent(key) : new Held(record, mergeable(record));
     }
 
     /** Returns the document into which a delta is merged. Any delta replaces a local seed. */
@@ -512,10 +540,10 @@ public final class Apply {
         if (copy != null) {
             document.merge(copy.document().extract(Known.NOTHING), commit);
         }
-        return new Held(null, document, false, 0, null);
+        return new Held(null, document);
     }
 
-    private Held merge(Held held, IncomingUnit.Staged staged, int sender) {
+    private Held merge(Held held, IncomingUnit.Staged staged, int sender, @Nullable Signatory signer) {
         Document document = held.document();
         Delta delta = staged.delta();
         if (!document.applicable(delta)) {
@@ -525,6 +553,7 @@ public final class Apply {
         VersionVector before = document.vv();
         Delta local = settlesLateEdits(before, delta.vv()) ? document.extract(Known.NOTHING) : null;
         MergeOutcome outcome = document.merge(delta, commit);
+        SignedVersion arrived = deletion != null ? null : signedVersion(staged, document);
         boolean isAmended = local != null && outcome.changed() && LateEdits.settle(local, delta, document, commit);
         if (deletion != null) {
             document.merge(deletion, commit);
@@ -555,25 +584,32 @@ public final class Apply {
                     ? held.origin()
                     : ChangeValue.of(base, held.record()).origin();
         }
-        boolean isSigned = staged.signature() != null
-                && deletion == null
-                && (staged.isWhole() || document.vv().equals(delta.vv()))
-                && (held.signed() == null || !delta.vv().isAtMost(held.signed().vv()));
-        boolean changed = held.changed() || outcome.changed() || held.record() == null || isSigned;
-        return new Held(held.record(), document, changed, origin, isSigned ? staged : held.signed());
+        returnSignature(staged.key(), signer);
+        boolean changed = held.changed() || outcome.changed() || held.record() == null || arrived != null;
+        List<SignedVersion> signed = held.signed();
+        if (arrived != null) {
+            signed = new ArrayList<>(signed);
+            signed.add(arrived);
+        }
+        return new Held(held.record(), document, changed, origin, signed);
     }
 
     private ChangeValue entryOf(DocumentKey key, Held held) {
+        if (!signatures().keepsSignatures()) {
+            return new ChangeValue(false, held.origin(), false, ownCommit(key, held.record()), List.of());
+        }
+        ChangeValue before = held.record() == null ? ChangeValue.LOCAL : ChangeValue.of(base, held.record());
+        List<SignedVersion> signed = List.of();
+        if (!before.signed().isEmpty() || !held.signed().isEmpty()) {
+            MaximalVersions versions = new MaximalVersions(signatures(), key, held.record(), before.signed());
+            held.signed().forEach(versions::add);
+            signed = versions.storedWith(held.document());
+        }
+        VersionVector vv = held.document().vv();
         boolean isMerged = held.origin() == 0
-                && held.record() != null
-                && keepsSignatures()
-                && ChangeValue.of(base, held.record()).isReceived();
-        return new ChangeValue(
-                false,
-                held.origin(),
-                isMerged,
-                ownCommit(key, held.record()),
-                signedVersion(held.signed(), held.document().vv()));
+                && (before.isReceived() || SignedVersion.join(held.signed(), vv).equals(vv));
+        long ownCommit = held.record() == null ? ownCommit(key, null) : before.lastOwnCommit(held.record());
+        return new ChangeValue(false, held.origin(), isMerged, ownCommit, signed);
     }
 
     /**
@@ -617,24 +653,22 @@ public final class Apply {
         return !unsent.isEmpty() && unsent.stream().anyMatch(base.identity().actors());
     }
 
-    private boolean keepsSignatures() {
-        return ((Change.Unit) change).unit().reception().keepsSignatures();
+    private SignatureRules signatures() {
+        return ((Change.Unit) change).unit().reception().signatures();
     }
 
-    /** Returns the signed version to store with a document whose version vector is {@code stored}, or null for none. */
-    private @Nullable SignedVersion signedVersion(IncomingUnit.@Nullable Staged staged, VersionVector stored) {
-        VersionSignature signature = staged == null ? null : staged.signature();
-        if (staged == null || signature == null || !keepsSignatures()) {
+    /** Returns the signed version of a verified delta that was just merged; null if it is not to be stored. */
+    private @Nullable SignedVersion signedVersion(IncomingUnit.Staged staged, Document merged) {
+        VersionSignature signature = staged.signature();
+        if (signature == null
+                || !signatures().keepsSignatures()
+                || !(staged.isWhole() || merged.vv().equals(staged.vv()))) {
             return null;
         }
-        if (staged.vv().equals(stored)) {
-            return new SignedVersion(signature, null);
-        }
-        return staged.isWhole()
-                ? new SignedVersion(
-                        signature,
-                        signature.signedForm(staged.vv(), staged.delta().slots()))
-                : null;
+        return new SignedVersion(
+                signature,
+                signature.signedForm(
+                        staged.vv(), staged.isWhole() ? staged.delta().slots() : merged.slots()));
     }
 
     /**
@@ -642,10 +676,12 @@ public final class Apply {
      * purged here. Otherwise returns null.
      */
     private @Nullable Delta purgedDeletion(IncomingUnit.Staged staged, Document here) {
-        if (((Change.Unit) change).unit().reception().resurrects()) {
+        DocumentKey key = staged.key();
+        Reception reception = ((Change.Unit) change).unit().reception();
+        // A reader could replay any signed version, and claim that policy.
+        if (reception.resurrects() && reception.admits(key)) {
             return null;
         }
-        DocumentKey key = staged.key();
         return purgeRecords.deletionUndoneBy(staged.delta(), tables.collection(key.collection()), key.id(), here.vv());
     }
 

@@ -84,6 +84,7 @@ public sealed interface Change extends Proposal {
      * @param behind the positions of deltas that add nothing, and whose document has changes here that the sender lacks
      * @param absent the accepted positions whose document was absent at the decision; valid only in the state
      *     {@code version}
+     * @param signatories the verified signers of the accepted deltas. Any other signature is ignored
      * @param version the state on which the change was decided
      * @param late the number of documents whose visible value depended on data that only this unit supplies
      * @param undone what is taken back in a document after its merge, and before it is written
@@ -95,6 +96,7 @@ public sealed interface Change extends Proposal {
             Repetitions repeated,
             BitSet behind,
             BitSet absent,
+            UnitSignatories signatories,
             long version,
             int late,
             Map<DocumentKey, Mistake> undone,
@@ -107,7 +109,8 @@ public sealed interface Change extends Proposal {
         }
 
         public Unit undoing(Map<DocumentKey, Mistake> mistakes, List<SidePut> allPuts) {
-            return new Unit(hlc, unit, accepted, repeated, behind, absent, version, late, mistakes, allPuts, node);
+            return new Unit(
+                    hlc, unit, accepted, repeated, behind, absent, signatories, version, late, mistakes, allPuts, node);
         }
     }
 

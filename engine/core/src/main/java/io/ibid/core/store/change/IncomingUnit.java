@@ -108,12 +108,12 @@ public interface IncomingUnit {
         }
 
         /** Adds the signature that came with the delta, and returns this. */
-        public Staged signed(@Nullable VersionSignature byServer) {
-            signature = byServer;
+        public Staged signed(@Nullable VersionSignature byWriter) {
+            signature = byWriter;
             return this;
         }
 
-        /** Returns a server's signature on the sender's version, which has not been verified; null for none. */
+        /** Returns a writer's signature on the delta's version, which has not been verified; null for none. */
         public @Nullable VersionSignature signature() {
             return signature;
         }

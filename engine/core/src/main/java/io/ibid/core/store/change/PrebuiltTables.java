@@ -66,6 +66,7 @@ public final class PrebuiltTables {
                 new Repetitions(),
                 none,
                 none,
+                new UnitSignatories(),
                 0,
                 0,
                 Collections.emptyMap(),

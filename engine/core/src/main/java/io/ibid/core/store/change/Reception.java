@@ -1,10 +1,8 @@
 package io.ibid.core.store.change;
 
-import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.value.Value;
 
 /**
@@ -50,28 +48,12 @@ public interface Reception {
         return false;
     }
 
-    /** Whether a version that a server has signed is accepted from this sender, which may not change the document. */
-    default boolean admitsSigned(DocumentKey key) {
-        return false;
+    default SignatureRules signatures() {
+        return SignatureRules.NONE;
     }
 
     /** Whether the sender's entry of this version was too large to parse, so that requesting it again is useless. */
     default boolean exceedsMemory(DocumentKey key, VersionVector version) {
-        return false;
-    }
-
-    /** Whether an authority of this database has signed the version. */
-    default boolean isSigned(DocumentKey key, Delta signedForm, VersionSignature signature) {
-        return false;
-    }
-
-    /** Ranks a signature by its authority. The newest authority has the highest rank, and an untrusted one has 0. */
-    default int rankOf(VersionSignature signature) {
-        return 0;
-    }
-
-    /** Whether signatures are stored, to be passed on. */
-    default boolean keepsSignatures() {
         return false;
     }
 

@@ -15,6 +15,8 @@ import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.change.Repetitions;
+import io.ibid.core.store.change.UnitSignatories;
+import io.ibid.core.store.decision.SignedEntries.Admission;
 import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.Image;
@@ -22,6 +24,7 @@ import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.Signatory;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.SeenKeys;
@@ -31,6 +34,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -54,12 +59,20 @@ final class UnitDecision {
     private final IncomingUnit unit;
     private final Repetitions repeated = new Repetitions();
     private final BitSet needed = new BitSet();
+    /** Those of the needed positions whose document must come whole. */
+    private final BitSet neededWhole = new BitSet();
+
     private final BitSet accepted = new BitSet();
     private final BitSet behind = new BitSet();
     private final BitSet absent = new BitSet();
     private final BitSet unwanted = new BitSet();
     private final Refusals refusals;
     private final SignedEntries signed;
+    private final UnitSignatories signatories = new UnitSignatories();
+
+    /** The listed documents of which a signed version was refused. Another signer's version does not replace that one. */
+    private final Set<DocumentKey> refusedSigned = new TreeSet<>();
+
     private final LatestChanges news = new LatestChanges();
     private final long believedUpTo;
     private int late;
@@ -83,7 +96,7 @@ final class UnitDecision {
             if (!needed.isEmpty()) {
                 List<Need.Document> first = needed.stream()
                         .limit(StoreThreshold.UNIT_NEEDED_DOCUMENTS.cap(needed.cardinality()))
-                        .mapToObj(position -> need(deltas.again(position)))
+                        .mapToObj(position -> need(deltas.again(position).key(), neededWhole.get(position)))
                         .toList();
                 return new Need(first, needed.cardinality());
             }
@@ -101,6 +114,7 @@ final class UnitDecision {
                 repeated,
                 behind,
                 absent,
+                signatories,
                 image.version(),
                 late,
                 Collections.emptyMap(),
@@ -110,9 +124,8 @@ final class UnitDecision {
         return change;
     }
 
-    private Need.Document need(IncomingUnit.Staged staged) {
-        DocumentKey key = staged.key();
-        return new Need.Document(key, signed.needsWhole(staged, head.record(key)) ? VersionVector.EMPTY : head.vv(key));
+    private Need.Document need(DocumentKey key, boolean isWhole) {
+        return new Need.Document(key, isWhole ? VersionVector.EMPTY : head.vv(key));
     }
 
     static SeenKeys<DocumentKey> seenKeys(IncomingUnit.Deltas deltas) {
@@ -121,14 +134,18 @@ final class UnitDecision {
                 key -> SeenKeys.hash(key.collection().hashCode(), key.id()));
     }
 
-    /** Whether a device would accept this only delta of an absent document, and not as late. Records nothing. */
+    /**
+     * Whether a device would accept this only delta of an absent document, and not as late. Its signature, if any,
+     * is verified. Records nothing.
+     */
     boolean acceptsAsNew(IncomingUnit.Staged staged) {
         DocumentKey key = staged.key();
         VersionVector vv = staged.vv();
         return staged.isWhole()
                 && !vv.isEmpty()
                 && head.isAcceptable(vv)
-                && (unit.reception().admits(key) || signed.admits(staged))
+                && admit(staged) == Admission.ADMITTED
+                && (staged.signature() == null || signed.signatoryOf(staged, null) != null)
                 && isWanted(staged)
                 && fitsAbsent(staged)
                 && !isLate(key, VersionVector.EMPTY, vv);
@@ -140,9 +157,25 @@ final class UnitDecision {
         return staged.vv().isAtMost(here)
                 && staged.floor().isAtMost(here)
                 && !needsRepair(staged.key(), here, staged.vv())
-                && !signed.needsWhole(staged, record)
-                && !signed.addsSignature(staged, record)
-                && (unit.reception().admits(staged.key()) || signed.admits(staged));
+                && !signed.hasNewSignature(staged, record)
+                && admit(staged) != Admission.REFUSED;
+    }
+
+    private Admission admit(IncomingUnit.Staged staged) {
+        return unit.reception().admits(staged.key()) ? Admission.ADMITTED : signed.admit(staged);
+    }
+
+    private void passed(DocumentKey key) {
+        if (!refusedSigned.contains(key)) {
+            refusals.passed(key);
+        }
+    }
+
+    private void list(IncomingUnit.Staged staged, Refusals.Refused refused) {
+        refusals.list(staged.key(), refused);
+        if (staged.signature() != null && refusals.documents().containsKey(staged.key())) {
+            refusedSigned.add(staged.key());
+        }
     }
 
     /** Decides the first delta of each document, and links the later ones to it. */
@@ -151,11 +184,12 @@ final class UnitDecision {
         int position = 0;
         for (IncomingUnit.Staged staged = deltas.next(); staged != null; staged = deltas.next(), position++) {
             observer.accept(staged, position);
-            if (refuses(staged)) {
+            Admission admission = unit.reception().isFromSourceOfRights() ? Admission.ADMITTED : admit(staged);
+            if (admission != Admission.KNOWN && refuses(staged, admission)) {
                 continue;
             }
-            refusals.passed(staged.key());
-            if (deltas.mayBeCopy() && skipsAsEvicted(staged)) {
+            passed(staged.key());
+            if (admission == Admission.KNOWN || (deltas.mayBeCopy() && skipsAsEvicted(staged))) {
                 continue;
             }
             int earlier = seen.put(staged.key(), position);
@@ -177,17 +211,17 @@ final class UnitDecision {
     }
 
     /**
-     * Rejects the delta if its sender may not write the document, its version is too large, or its time is too far
+     * Rejects the delta if neither its sender nor its signer may write the document, its version is too large, or its time is too far
      * ahead. Returns whether it did.
      */
-    private boolean refuses(IncomingUnit.Staged staged) {
+    private boolean refuses(IncomingUnit.Staged staged, Admission admission) {
         DocumentKey key = staged.key();
         VersionVector vv = staged.vv();
         if (unit.reception().isFromSourceOfRights()) {
             if (isWithdrawn(key)) {
                 return true;
             }
-        } else if (!unit.reception().admits(key) && !signed.admits(staged)) {
+        } else if (admission == Admission.REFUSED) {
             Refusals.Refused refused = new Refusals.Refused(Refusals.Reason.PERMISSION, 0, Refusals.NEVER);
             if (unit.reception().mayReveal(key)) {
                 refuse(staged, head.vv(key), refused);
@@ -223,9 +257,9 @@ final class UnitDecision {
                 : staged.vv().isAtMost(here);
         count(staged, refused);
         if (isNeedless) {
-            refusals.passed(key);
+            passed(key);
         } else {
-            refusals.list(key, refused);
+            list(staged, refused);
         }
     }
 
@@ -259,10 +293,10 @@ final class UnitDecision {
         if (unit.reception().interest(key.collection()) == Reception.Interest.NONE) {
             count(staged, refused);
         } else if ((vv.isAtMost(here) || deletesNothing) && unit.reception().isWrittenBySender(vv)) {
-            refusals.passed(key);
+            passed(key);
         } else {
             count(staged, refused);
-            refusals.list(key, refused);
+            list(staged, refused);
         }
     }
 
@@ -271,14 +305,22 @@ final class UnitDecision {
         VersionVector vv = staged.vv();
         Record record = head.record(key);
         VersionVector here = record == null ? VersionVector.EMPTY : record.vv();
-        if ((!staged.floor().isAtMost(here) && !Ablation.NOFLOOR.isOn()) || signed.needsWhole(staged, record)) {
+        neededWhole.set(position, signed.needsWhole(staged, record, here));
+        if ((!staged.floor().isAtMost(here) && !Ablation.NOFLOOR.isOn()) || neededWhole.get(position)) {
             needed.set(position);
-        } else if (record == null && !isWanted(staged)) {
+            return;
+        }
+        if (record == null && !isWanted(staged)) {
             unwanted.set(position);
-        } else if (vv.isAtMost(here) && !signed.addsSignature(staged, record)) {
+            return;
+        }
+        // A new signature is worth a commit by itself, which offers the document to the remote peers again.
+        Signatory signatory = signed.signatoryOf(staged, record);
+        if (vv.isAtMost(here) && signatory == null) {
             behind.set(position, needsRepair(key, here, vv));
         } else if (record == null ? fitsAbsent(staged) : fits(record, here, staged.delta())) {
             accept(position, vv, record == null);
+            signatories.set(position, signatory);
             follow(key, here, vv);
         } else {
             refusals.add(Refusals.Reason.BOUNDS, key);
@@ -411,20 +453,26 @@ final class UnitDecision {
 
     /** Decides a document again, this time with all its deltas in their order. */
     private void decideTogether(int[] chain, IncomingUnit.Deltas deltas) {
-        List.of(needed, accepted, behind, absent, unwanted).forEach(verdict -> verdict.clear(chain[0]));
+        List.of(needed, neededWhole, accepted, behind, absent, unwanted).forEach(verdict -> verdict.clear(chain[0]));
         DocumentKey key = deltas.again(chain[0]).key();
         MergedDocument merged = new MergedDocument(head.record(key));
-        boolean hasWhole = false;
+        VersionVector lacking = VersionVector.EMPTY;
+        VersionVector whole = VersionVector.EMPTY;
         for (int position : chain) {
             IncomingUnit.Staged staged = deltas.again(position);
-            hasWhole |= staged.isWhole();
-            if (!hasWhole && position == chain[chain.length - 1] && signed.needsWhole(staged, merged.record)) {
-                needed.set(position);
-                return;
+            if (signed.needsWhole(staged, merged.record, merged.document.vv())) {
+                lacking = lacking.join(staged.vv());
+            } else if (staged.isWhole() && staged.signature() != null) {
+                whole = whole.join(staged.vv());
             }
             follow(merged, staged, position);
         }
-        conclude(key, merged, chain);
+        if (lacking.isAtMost(whole)) {
+            conclude(key, merged, chain);
+        } else {
+            needed.set(chain[0]);
+            neededWhole.set(chain[0]);
+        }
     }
 
     private void follow(MergedDocument merged, IncomingUnit.Staged staged, int position) {
@@ -436,9 +484,15 @@ final class UnitDecision {
             merged.missing = merged.missing.join(delta.vv());
         } else if (!DocumentBounds.fits(merged.document, delta) || (merged.record == null && !fitsAbsent(staged))) {
             merged.refused = merged.refused.join(delta.vv());
-        } else if (merged.document.merge(delta, 1).changed() || signed.addsSignature(staged, merged.record)) {
-            merged.news.add(position);
-            head.observe(delta.vv());
+        } else {
+            VersionVector before = merged.document.vv();
+            boolean isChanged = merged.document.merge(delta, 1).changed();
+            Signatory signatory = signed.signatoryOf(staged, merged.record, before, merged.document::slots);
+            signatories.set(position, signatory);
+            if (isChanged || signatory != null) {
+                merged.news.add(position);
+                head.observe(delta.vv());
+            }
         }
     }
 

@@ -8,6 +8,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,14 +19,9 @@ import org.jspecify.annotations.Nullable;
  *     no local one
  * @param ownCommit the commit of this store's last write, if remote changes have followed it; otherwise 0. The document
  *     itself does not record the commit of a write that is overwritten
- * @param signed null unless a server has signed the document
+ * @param signed the signed versions that a device passes on
  */
-public record ChangeValue(
-        boolean evicted,
-        int origin,
-        boolean isMerged,
-        long ownCommit,
-        @Nullable SignedVersion signed) {
+public record ChangeValue(boolean evicted, int origin, boolean isMerged, long ownCommit, List<SignedVersion> signed) {
 
     private static final int WRITTEN = 0;
     private static final int EVICTED = 1;
@@ -38,7 +34,7 @@ public record ChangeValue(
     public static final ChangeValue LOCAL = new ChangeValue(false, 0);
 
     public ChangeValue(boolean evicted, int origin) {
-        this(evicted, origin, false, 0, null);
+        this(evicted, origin, false, 0, List.of());
     }
 
     /** Returns the entry of a stored document. */
@@ -68,9 +64,7 @@ public record ChangeValue(
         if (ownCommit > 0) {
             out.varint(ownCommit);
         }
-        if (signed != null) {
-            signed.write(out);
-        }
+        SignedVersion.writeAll(out, signed);
         return out.toByteArray();
     }
 
@@ -85,7 +79,7 @@ public record ChangeValue(
                 in.varint(Integer.MAX_VALUE),
                 kind == MERGED,
                 flags == kind ? 0 : in.varint(),
-                in.remaining() == 0 ? null : SignedVersion.read(in));
+                SignedVersion.readAll(in));
         in.expectEnd();
         return value;
     }

@@ -7,11 +7,13 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The version of a stored document that a server has signed. It is part of the document's entry in the change index, so
- * it ends with the next write, eviction or purge of the document. Immutable.
+ * A version of a stored document that a writer has signed. It is part of the document's entry in the change index, so
+ * it ends with the next local write, eviction or purge of the document. Immutable.
  *
  * @param copy the signed form, if the stored document has further changes; null if the stored document is the signed
  *     version
@@ -19,9 +21,21 @@ import org.jspecify.annotations.Nullable;
 public record SignedVersion(
         VersionSignature signature, @Nullable Delta copy) {
 
-    /** Returns null if the document has no signed version. */
-    public static @Nullable SignedVersion of(Image image, Record record) {
+    /** Stands in place of the length of a single version's signature, which is never empty. */
+    private static final int SEVERAL = 0;
+
+    /** Returns the signed versions of a stored document. */
+    public static List<SignedVersion> of(Image image, Record record) {
         return ChangeValue.of(image, record).signed();
+    }
+
+    /** Returns the events that at least one of the versions has. */
+    public static VersionVector join(List<SignedVersion> versions, VersionVector stored) {
+        VersionVector all = VersionVector.EMPTY;
+        for (SignedVersion version : versions) {
+            all = all.join(version.vv(stored));
+        }
+        return all;
     }
 
     /** Whether the stored document is the signed version. */
@@ -29,8 +43,9 @@ public record SignedVersion(
         return copy == null;
     }
 
-    public VersionVector vv(Record stored) {
-        return copy == null ? stored.vv() : copy.vv();
+    /** @param stored the version of the stored document */
+    public VersionVector vv(VersionVector stored) {
+        return copy == null ? stored : copy.vv();
     }
 
     public Delta signedForm(Record stored) {
@@ -39,15 +54,49 @@ public record SignedVersion(
                 : copy;
     }
 
+    /** Returns this version in a form that no longer depends on the stored document. */
+    public SignedVersion detachedFrom(Record stored) {
+        return new SignedVersion(signature, signedForm(stored));
+    }
+
     /** Writes the last field of a value. */
-    void write(ByteWriter out) {
+    public static void writeAll(ByteWriter out, List<SignedVersion> versions) {
+        if (versions.size() == 1) {
+            versions.getFirst().write(out);
+        } else if (!versions.isEmpty()) {
+            out.u8(SEVERAL);
+            versions.forEach(version -> out.blob(version.write(new ByteWriter()).toByteArray()));
+        }
+    }
+
+    /** Reads the rest of a value. */
+    public static List<SignedVersion> readAll(ByteReader in) {
+        if (in.remaining() == 0) {
+            return List.of();
+        }
+        if (in.peek() != SEVERAL) {
+            return List.of(read(in));
+        }
+        List<SignedVersion> versions = new ArrayList<>();
+        in.skip(1);
+        while (in.remaining() > 0) {
+            versions.add(read(new ByteReader(in.blob())));
+        }
+        return versions;
+    }
+
+    private ByteWriter write(ByteWriter out) {
         out.blob(signature.encode());
         if (copy != null) {
             DeltaCodec.write(out, copy);
         }
+        return out;
     }
 
-    static SignedVersion read(ByteReader in) {
-        return new SignedVersion(VersionSignature.decode(in.blob()), in.remaining() == 0 ? null : DeltaCodec.read(in));
+    private static SignedVersion read(ByteReader in) {
+        SignedVersion version =
+                new SignedVersion(VersionSignature.decode(in.blob()), in.remaining() == 0 ? null : DeltaCodec.read(in));
+        in.expectEnd();
+        return version;
     }
 }

@@ -1,7 +1,6 @@
 package io.ibid.core.sync.context;
 
 import io.ibid.core.env.Env;
-import io.ibid.core.relay.VersionVerifier;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
@@ -37,7 +36,6 @@ public record SyncHost(
         Supplier<Published> snapshots,
         Supplier<Writer> writers,
         Access access,
-        VersionVerifier verifier,
         Subscriptions subscriptions,
         RoutingFields routing,
         TombstoneTtl tombstones,

@@ -6,7 +6,9 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.Criterion;
 import io.ibid.core.query.PredicateIndex;
 import io.ibid.core.relay.RelayPolicy;
+import io.ibid.core.relay.RelayPolicy.AcceptedSigners;
 import io.ibid.core.relay.VersionSigner;
+import io.ibid.core.relay.VersionVerifier;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
@@ -36,6 +38,7 @@ public final class Access {
     }
 
     private final PeerKey self;
+    private final VersionVerifier verifier;
     private Role role;
     private SyncScopes scopes = new SyncScopes(new TreeMap<>());
     private volatile Login login = Login.NONE;
@@ -44,9 +47,14 @@ public final class Access {
     private @Nullable OwnSets ownSets;
 
     /** @param isServer whether this peer is a server */
-    public Access(PeerKey self, boolean isServer) {
+    public Access(PeerKey self, boolean isServer, VersionVerifier verifier) {
         this.self = self;
+        this.verifier = verifier;
         this.role = isServer ? Role.SERVER : Role.DEVICE;
+    }
+
+    public VersionVerifier verifier() {
+        return verifier;
     }
 
     public boolean isRegional() {
@@ -104,10 +112,12 @@ public final class Access {
     }
 
     /**
-     * Lets this server sign the versions that it sends to read-only devices. Must precede the login that names its
-     * authority.
+     * Lets this peer sign the versions that it sends to read-only devices. On a server, this must precede the login that
+     * names its authority.
+     *
+     * @param next null for a device without a permit
      */
-    public void setSigner(VersionSigner next) {
+    public void setSigner(@Nullable VersionSigner next) {
         signer = next;
     }
 
@@ -117,6 +127,11 @@ public final class Access {
      */
     public boolean supportsSignedVersions(boolean towardUpstream) {
         return isDevice() ? keepsSignatures() : signer != null && !towardUpstream;
+    }
+
+    /** Returns whether this peer exchanges permits, and the versions that devices have signed, on a link. */
+    public boolean supportsPermits(boolean towardUpstream) {
+        return signer != null && supportsSignedVersions(towardUpstream);
     }
 
     public boolean isDevice() {
@@ -136,13 +151,24 @@ public final class Access {
         Permissions honoured = remote.checksLogin() && isDevice() ? honouredBy(remote) : Permissions.ALL;
         boolean hasMoreAtServer = login.sets() != null && !remote.isServer() && honoured.isRestricted();
         return new RelayPolicy(
-                honoured.write(),
+                honoured,
                 hasMoreAtServer ? new RelayPolicy.Surplus(honoured.read(), own, this::reachesServer) : null,
-                (remote.followsSets() ? remote.permissions() : remote.grant().permissions()).write(),
+                (remote.followsSets() ? remote.permissions() : remote.grant().permissions()),
+                !isDevice(),
                 remote.isServer(),
-                remote.supportsSignedVersions() && supportsSignedVersions(remote.isUpstream()),
+                signersAcceptedBy(remote),
                 login.authorities(),
+                verifier,
                 signer);
+    }
+
+    private AcceptedSigners signersAcceptedBy(RemotePeer remote) {
+        if (!remote.supportsSignedVersions() || !supportsSignedVersions(remote.isUpstream())) {
+            return AcceptedSigners.NONE;
+        }
+        return remote.supportsPermits() && supportsPermits(remote.isUpstream())
+                ? AcceptedSigners.ALL
+                : AcceptedSigners.SERVERS;
     }
 
     private Permissions honouredBy(RemotePeer remote) {

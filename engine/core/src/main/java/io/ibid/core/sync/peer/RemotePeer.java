@@ -119,6 +119,11 @@ public record RemotePeer(
         return has(Message.Hello.SIGNED_VERSIONS);
     }
 
+    /** Returns whether it verifies and passes on the versions that devices have signed. */
+    public boolean supportsPermits() {
+        return has(Message.Hello.PERMITS);
+    }
+
     /**
      * Returns whether it has shown a login or is a server. Otherwise the link rests on a shared key or on nothing, and
      * no permissions apply.

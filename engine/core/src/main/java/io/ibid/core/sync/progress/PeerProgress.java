@@ -3,6 +3,7 @@ package io.ibid.core.sync.progress;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Randomness;
+import io.ibid.core.relay.KnownPermits.KnownPermit;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
@@ -16,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -101,6 +103,9 @@ public final class PeerProgress {
      * stored, since the next process may have a larger heap. A version that is missing here is requested again.
      */
     private Set<ContentHash> skippedVersions = Collections.emptySet();
+
+    /** See {@link #shownPermits()}. Allocated on demand. */
+    private @Nullable SortedMap<Long, List<KnownPermit>> shownPermits;
 
     /** See {@link #unconfirmedCommit()}. Not stored, since the next process reads the token of that commit. */
     private long unconfirmedCommit;
@@ -390,6 +395,17 @@ public final class PeerProgress {
     }
 
     // ---- documents that do not sync
+
+    /**
+     * Returns the permits that this process has sent to the peer, by signer. The peer may hold those signers' versions,
+     * and so needs their renewals. The caller may change the map.
+     */
+    public SortedMap<Long, List<KnownPermit>> shownPermits() {
+        if (shownPermits == null) {
+            shownPermits = new TreeMap<>();
+        }
+        return shownPermits;
+    }
 
     /** Returns an immutable set, which any thread may read. */
     public Set<ContentHash> skippedVersions() {

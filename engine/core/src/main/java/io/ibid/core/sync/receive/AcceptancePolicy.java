@@ -3,15 +3,13 @@ package io.ibid.core.sync.receive;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
-import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.SubscriptionMatcher;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Row;
-import io.ibid.core.relay.VersionVerifier;
 import io.ibid.core.store.change.Reception;
+import io.ibid.core.store.change.SignatureRules;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
@@ -40,7 +38,7 @@ final class AcceptancePolicy implements Reception {
     private final Permissions ownRightsAtStart;
     private final Permissions remoteRightsAtStart;
     private final RemotePeer remote;
-    private final VersionVerifier verifier;
+    private final SignatureRules signatures;
     private final boolean resurrects;
     private final Set<ContentHash> skippedVersions;
     private final SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
@@ -65,7 +63,7 @@ final class AcceptancePolicy implements Reception {
         ownRightsAtStart = access.ownPermissions();
         remote = context.remote();
         remoteRightsAtStart = remote.permissionsAtHead();
-        verifier = host.verifier();
+        signatures = new SignaturePolicy(context);
         skippedVersions = context.progress().skippedVersions();
 
         resurrects = host.tombstones().resurrects() || remote.resurrects();
@@ -96,31 +94,13 @@ final class AcceptancePolicy implements Reception {
     }
 
     @Override
-    public boolean admitsSigned(DocumentKey key) {
-        return mayReveal(key) && access.mayReceive(key);
+    public SignatureRules signatures() {
+        return signatures;
     }
 
     @Override
     public boolean exceedsMemory(DocumentKey key, VersionVector version) {
         return !skippedVersions.isEmpty() && skippedVersions.contains(ContentHash.of(key, version));
-    }
-
-    @Override
-    public boolean isSigned(DocumentKey key, Delta signedForm, VersionSignature signature) {
-        return verifier.isSigned(access.login().authorities(), key, signedForm, signature);
-    }
-
-    @Override
-    public int rankOf(VersionSignature signature) {
-        List<Integer> newestFirst = access.login().authorities().stream()
-                .map(VersionSignature::idOf)
-                .toList();
-        return newestFirst.reversed().indexOf(signature.authority()) + 1;
-    }
-
-    @Override
-    public boolean keepsSignatures() {
-        return access.keepsSignatures();
     }
 
     @Override

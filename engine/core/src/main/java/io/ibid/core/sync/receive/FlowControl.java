@@ -140,7 +140,7 @@ final class FlowControl {
     }
 
     /**
-     * Verifies the signatures of relayed entries while they arrive, so that the decision finds them in the verifier's
+     * Verifies the signatures of devices' whole entries while they arrive, so that the decision finds them in the verifier's
      * cache and does not hold the write lock for them. It decides nothing. The sender gets no credit while entries wait
      * here, which bounds their number. Loop only.
      */
@@ -164,8 +164,8 @@ final class FlowControl {
             boolean wasRunning = isRunning();
             for (Message.Entry entry : entries) {
                 if (entry.signature() != null
-                        && !context.access().mayWrite(context.remote(), entry.key())
-                        && entry.delta().complete()) {
+                        && !context.remote().isServer()
+                        && entry.delta().floor().isEmpty()) {
                     unverified.add(entry);
                 }
             }
@@ -197,7 +197,16 @@ final class FlowControl {
             VersionSignature signature = entry.signature();
             return signature == null
                     || (stored != null && entry.delta().vv().isAtMost(stored.vv()))
-                    || context.host().verifier().isSigned(authorities, entry.key(), entry.delta(), signature);
+                    || context.access()
+                                    .verifier()
+                                    .verify(
+                                            authorities,
+                                            entry.key(),
+                                            signature.signedForm(
+                                                    entry.delta().vv(),
+                                                    entry.delta().slots()),
+                                            signature)
+                            != null;
         }
     }
 }

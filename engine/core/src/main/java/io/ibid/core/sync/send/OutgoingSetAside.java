@@ -4,6 +4,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.OwnChanges;
+import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -147,7 +148,11 @@ final class OutgoingSetAside {
                 if (record == null || (ofOthers.contains(key) && !mayBeMeant(record, unit, now))) {
                     unlisted.add(key);
                 } else {
-                    entries.put(key, entry(refusal.reason(), record));
+                    entries.put(
+                            key,
+                            isOnlyCarried(record, now)
+                                    ? new SetAsideList.Entry(refusal.reason(), SetAsideList.NO_MARK)
+                                    : entry(refusal.reason(), record));
                     if (mayHaveReplacedRefused(record, unit, now) || ofOthers.contains(key)) {
                         changed.add(key);
                     } else if (refusal.reason() == SetAsideReason.PERMISSION && isLostByServer(key, now)) {
@@ -166,6 +171,16 @@ final class OutgoingSetAside {
                         .filter(refusal -> refusal.reason() == SetAsideReason.CLOCK)
                         .toList());
         return changed;
+    }
+
+    /** Returns whether this peer only passes on what others have signed, so that a refusal holds back no commit of its own. */
+    private boolean isOnlyCarried(Record record, Published now) {
+        if (!host.access().relayPolicy(remote).isForbidden(record.key())
+                || now.retained().get(record.key()) != null) {
+            return false;
+        }
+        ChangeValue entry = ChangeValue.of(now.image(), record);
+        return !entry.signed().isEmpty() && entry.lastOwnCommit(record) <= progress.intactUpTo();
     }
 
     /**

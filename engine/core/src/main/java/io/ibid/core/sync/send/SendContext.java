@@ -32,6 +32,7 @@ record SendContext(
         RepairQueue repairs,
         RemoteStaging staging,
         OutgoingSetAside setAside,
+        PermitSender permits,
         SenderStatistics statistics,
         Runnable wake) {
     SyncConfig config() {

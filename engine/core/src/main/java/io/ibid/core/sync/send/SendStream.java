@@ -12,10 +12,12 @@ import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.store.decision.OwnChanges;
 import io.ibid.core.store.hidden.WriteRightsHistory;
+import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
@@ -43,6 +45,9 @@ final class SendStream {
 
     /** The most CHUNKs that one step of a scan in id order fills. */
     private static final int READ_AHEAD_CHUNKS = 4;
+
+    /** Stands in place of an encoded signature if there is none. */
+    private static final byte[] UNSIGNED = {};
 
     enum Delivery {
         /** The remote peer is known to lack the document. */
@@ -149,20 +154,22 @@ final class SendStream {
         if (record.isLocalSeed()) {
             context.setAside().clearUnlessRetained(key);
         } else if (checkAccess(key) || (isRepair && Ablation.REPAIR_OUT_OF_SCOPE.isOn())) {
-            appendWithSignature(record, base, push != Push.EAGER && delivery == Delivery.DIGEST_IF_LAZY);
+            boolean mayBeHeld = delivery == Delivery.DIGEST_IF_LAZY;
+            appendWithSignature(record, base, push != Push.EAGER && mayBeHeld, isRepair && mayBeHeld);
         } else {
             context.setAside().onSent(key, number); // the CUT reports that it is withheld, and its ACK clears it
         }
     }
 
-    private void appendWithSignature(Record record, Known base, boolean isDigest) {
+    private void appendWithSignature(Record record, Known guessed, boolean isDigest, boolean isRepair) {
         RelayPolicy relay = context.access().relayPolicy(context.remote());
         if (relay.isSentAsUsual(record.key())) {
-            write(record, base, isDigest);
+            write(record, guessed, isDigest);
             return;
         }
         RelayPolicy.Offer offer;
         VersionVector earlierWork;
+        Known base;
         try (Published snapshot = context.published()) {
             offer = relay.offer(
                     snapshot,
@@ -171,13 +178,13 @@ final class SendStream {
             earlierWork = offer.sendsStored() && relay.isForbidden(record.key())
                     ? workOfEarlierUsers(snapshot, record)
                     : null;
+            // The reader that has delivered this version lacks only the signature.
+            boolean isReturned = isRepair && context.remote().storeId().equals(snapshot.origin(record.key()));
+            base = isReturned && offer.signature() != null ? new Known.ByVector(record.vv()) : guessed;
         }
-        if (offer.signedForm() != null) {
-            writeDelta(
-                    record,
-                    isDigest ? Delta.digest(offer.signedForm().vv()) : offer.signedForm(),
-                    isDigest,
-                    offer.signature());
+        writeSigned(record, offer.signed(), isDigest ? record.vv() : probablyHeld(record, offer, base));
+        if (offer.hasLapsed()) {
+            context.permits().onLapsed(record.key());
         }
         if (earlierWork != null) {
             // The server refuses this digest only if it has lost that work. The tag makes a wider login send the
@@ -188,16 +195,51 @@ final class SendStream {
             context.tags().include(record.key().collection());
             context.setAside().clearUnlessRetained(record.key());
         } else if (offer.sendsStored()) {
-            write(record, base, isDigest, offer.signedForm() == null ? offer.signature() : RelayPolicy.UNSIGNED);
+            write(
+                    record,
+                    base,
+                    isDigest,
+                    isDigest && !relay.remoteNeedsSignature(record.key()) ? UNSIGNED : encode(offer.signature()));
             if (record.isTombstone() && relay.isForbidden(record.key())) {
                 onForbiddenDeletion(record);
             }
-        } else if (offer.signedForm() == null) {
+        } else if (offer.signed().isEmpty()) {
             onUnsignedChangesWithheld(record.key());
             context.setAside().clearUnlessRetained(record.key());
-        } else if (!record.vv().isAtMost(offer.signedForm().vv())) {
+        } else if (!record.vv().isAtMost(SignedVersion.join(offer.signed(), record.vv()))) {
             onUnsignedChangesWithheld(record.key());
         }
+    }
+
+    /** Returns the events for which a digest suffices, as when only a signature is new. A backfill sends no digests. */
+    private VersionVector probablyHeld(Record record, RelayPolicy.Offer offer, Known base) {
+        return offer.signed().isEmpty() || !isLive() || base.equals(Known.NOTHING)
+                ? VersionVector.EMPTY
+                : record.document().extract(base).floor();
+    }
+
+    /**
+     * Writes each signed version whole, or as a digest if the remote peer probably holds it. Returns false if one
+     * exceeds the limits of the wire.
+     */
+    boolean writeSigned(Record record, List<SignedVersion> versions, VersionVector held) {
+        boolean areWritten = true;
+        for (SignedVersion version : versions) {
+            VersionVector vv = version.vv(record.vv());
+            boolean isDigest = vv.isAtMost(held);
+            Delta delta = isDigest ? Delta.digest(vv) : version.signedForm(record);
+            areWritten &= writeDelta(record, delta, isDigest, encode(version.signature()));
+        }
+        return areWritten;
+    }
+
+    /** Returns the bytes of a signature that is about to be written, and sends the permits that it needs. */
+    private byte[] encode(@Nullable VersionSignature signature) {
+        if (signature == null) {
+            return UNSIGNED;
+        }
+        context.permits().sendFor(signature);
+        return signature.encode();
     }
 
     /** Gives the collection a tag, so that a wider login sends the changes after all. */
@@ -294,12 +336,12 @@ final class SendStream {
      * returns false.
      */
     boolean write(Record record, Known base, boolean isDigest) {
-        return write(record, base, isDigest, RelayPolicy.UNSIGNED);
+        return write(record, base, isDigest, UNSIGNED);
     }
 
     /** Like {@link #write}, for a digest of some of the document's events. */
     boolean writeDigest(Record record, VersionVector events) {
-        return writeDelta(record, Delta.digest(events), true, RelayPolicy.UNSIGNED);
+        return writeDelta(record, Delta.digest(events), true, UNSIGNED);
     }
 
     private boolean write(Record record, Known base, boolean isDigest, byte[] signature) {

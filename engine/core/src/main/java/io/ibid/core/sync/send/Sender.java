@@ -4,12 +4,14 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.Logs;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.image.ChangeEntry;
+import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -22,6 +24,7 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
@@ -115,6 +118,7 @@ public final class Sender {
                 new RepairQueue(this::submitShort, remote.storeId()),
                 new RemoteStaging(),
                 new OutgoingSetAside(host, session, remote, this::wake),
+                new PermitSender(host, session, remote, this::retry),
                 new SenderStatistics(),
                 this::wake);
         this.subscriptions = new RemoteSubscriptions(context, host.queryCache(), host.routing());
@@ -296,6 +300,7 @@ public final class Sender {
                     head, Math.max(uncovered, host.progress(remote).unconfirmedCommit()));
         }
         transitionTo(Phase.STREAMING);
+        context.permits().start();
         pump.start();
         session.wakeSideChannels();
     }
@@ -490,9 +495,36 @@ public final class Sender {
                             .filter(refusal -> context.mayRead(refusal.key()))
                             .toList());
             context.setAside().on(readable, unit, retained.on(readable)).forEach(lanes.live()::enqueueRetry);
+            context.permits().onRefused(withPermittedSigner(readable));
             pump.wake();
         } else {
             context.setAside().setStatedReport(refused.report());
+        }
+    }
+
+    /** Returns the documents that were refused for lack of a right, although a signer has a valid permit for them. */
+    private List<DocumentKey> withPermittedSigner(Message.Refused refused) {
+        RelayPolicy relay = host.access().relayPolicy(remote);
+        try (Published now = host.published()) {
+            return refused.documents().stream()
+                    .filter(refusal -> refusal.reason() == SetAsideReason.PERMISSION)
+                    .map(refusal -> now.record(refusal.key()))
+                    .filter(record -> record != null
+                            && relay.carriesPermitted(record.key(), SignedVersion.of(now.image(), record)))
+                    .map(Record::key)
+                    .toList();
+        }
+    }
+
+    private void retry(DocumentKey key) {
+        lanes.live().enqueueRetry(key);
+        pump.wake();
+    }
+
+    /** Called when this device has a further permit, of its own or of another signer. */
+    public void onPermitAdded() {
+        if (isStreaming()) {
+            context.permits().onPermitAdded();
         }
     }
 

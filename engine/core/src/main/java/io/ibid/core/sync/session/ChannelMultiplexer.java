@@ -164,6 +164,11 @@ final class ChannelMultiplexer {
         }
 
         @Override
+        public boolean relaysAsReader() {
+            return peer.supportsPermits();
+        }
+
+        @Override
         public StoreId storeId() {
             return peer.storeId();
         }

@@ -108,6 +108,7 @@ final class Handshake {
                 | (offersSets ? Message.Hello.FOLLOWS_SETS : 0)
                 | (link.exchangesCredential() ? Message.Hello.EXCHANGES : 0)
                 | (host.access().supportsSignedVersions(leadsUpstream()) ? Message.Hello.SIGNED_VERSIONS : 0)
+                | (host.access().supportsPermits(leadsUpstream()) ? Message.Hello.PERMITS : 0)
                 | (host.access().login().authorities().isEmpty() ? 0 : Message.Hello.LOGINS)
                 | (host.tombstones().resurrects() ? Message.Hello.RESURRECTS : 0)
                 | (host.config().compresses() ? Message.Hello.LZ4 : 0);

@@ -2,6 +2,7 @@ package io.ibid.core.sync.session;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.auth.WritePermit;
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
@@ -16,6 +17,7 @@ import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.relay.KnownPermits;
 import io.ibid.core.removal.LoginOnDevice;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
@@ -367,6 +369,7 @@ public final class Session implements Link.Handler, SessionContext {
             case Message.Fault m -> onFault(m);
             case Message.Ping m -> onPing(m);
             case Message.Renew m -> onRenew(m);
+            case Message.Permit m -> onPermit(m);
             case Message.Sets m when followsOwnSets() -> receiver().on(m);
             case Message.Sets m -> {
                 keepalive.restartHandshakeTimeout(nowMs());
@@ -508,6 +511,29 @@ public final class Session implements Link.Handler, SessionContext {
         }
         remote = renewed;
         recordLogin(renewed, membership);
+    }
+
+    /** A permit of an unknown authority or of a later release backs nothing here, so its entries are refused. */
+    private void onPermit(Message.Permit message) {
+        WritePermit permit;
+        try {
+            permit = WritePermit.decode(message.encoded());
+        } catch (IbidException unreadable) {
+            log.debug("Ignoring a permit from {}: {}", link.remoteAddress(), unreadable.getMessage());
+            return;
+        }
+        KnownPermits permits = host.access().verifier().permits();
+        if (host.access().login().authorities().contains(permit.authority()) && permits.isNew(permit)) {
+            if (!permit.isGenuine(host.env().signatures())) {
+                throw new ProtocolException("PERMIT that its authority has not signed");
+            }
+            permits.add(permit);
+        }
+    }
+
+    /** Called when this device has a further permit, of its own or of another signer. */
+    public void onPermitAdded() {
+        eventIfOpen(() -> sender().onPermitAdded());
     }
 
     private void onPing(Message.Ping ping) {

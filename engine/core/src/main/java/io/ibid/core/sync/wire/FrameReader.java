@@ -229,6 +229,7 @@ public final class FrameReader {
             case STAGED -> ReuseCodec.readStaged(new ByteReader(in.blob()));
             case REUSE -> reuse();
             case SETS -> new Message.Sets(SetsCodec.read(new ByteReader(in.blob()), budget));
+            case PERMIT -> new Message.Permit(in.blob());
             case RENEW -> new Message.Renew(in.blob());
             case PING -> new Message.Ping(flag(), in.fixed64());
             case ERROR ->

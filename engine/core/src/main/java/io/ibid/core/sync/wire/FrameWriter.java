@@ -156,6 +156,7 @@ public final class FrameWriter {
             case Message.Staged m -> out.blob(ReuseCodec.write(m));
             case Message.Reuse m -> reuse(m);
             case Message.Sets m -> out.blob(SetsCodec.write(m.step()));
+            case Message.Permit m -> out.blob(m.encoded());
             case Message.Renew m -> out.blob(m.credential());
             case Message.Ping m -> out.u8(m.isReply() ? 1 : 0).fixed64(m.payload());
             case Message.Fault m ->

@@ -77,6 +77,8 @@ public sealed interface Message {
         public static final long EXCHANGES = 2_097_152;
         /** A device follows the sets of its login by {@link Sets}, and a server lets it. */
         public static final long FOLLOWS_SETS = 4_194_304;
+        /** Entries may carry a device's signature, which a {@link Permit} backs. A device signs. */
+        public static final long PERMITS = 536_870_912;
         /** {@link HeldStep.AskOfQueries} is understood. */
         public static final long HELD_BY_QUERY = 1_073_741_824;
 
@@ -396,13 +398,13 @@ public sealed interface Message {
             return key;
         }
 
-        /** Returns a server's signature on the sender's version; null for none. */
+        /** Returns a writer's signature on the entry's version; null for none. */
         public @Nullable VersionSignature signature() {
             return signature;
         }
 
-        public Entry withSignature(@Nullable VersionSignature byServer) {
-            return new Entry(key, delta, plain, byServer, isSkipped, baseBytes);
+        public Entry withSignature(@Nullable VersionSignature byWriter) {
+            return new Entry(key, delta, plain, byWriter, isSkipped, baseBytes);
         }
 
         /** Returns the size of the base from which the entry was rebuilt, which has taken no credit; 0 for none. */
@@ -533,6 +535,15 @@ public sealed interface Message {
      * {@linkplain Delta#digest digests} (lazy).
      */
     record Mode(boolean isLazy) implements Message {}
+
+    /** Sender: an encoded {@code WritePermit}, for the signatures of later entries and of those that the receiver holds. */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Permit(byte[] encoded) implements Message {
+        @Override
+        public String toString() {
+            return "Permit[" + encoded.length + " bytes]";
+        }
+    }
 
     /** Both: the credential of a new login, which replaces that of HELLO. */
     @SuppressWarnings("ArrayRecordComponent")

@@ -25,7 +25,8 @@ enum MessageType {
     STAGED(138),
     REUSE(139),
     RENEW(149),
-    SETS(150);
+    SETS(150),
+    PERMIT(155);
 
     /** Unknown types from this number on are skipped, so their body must be one blob. */
     static final int SKIPPABLE_FROM = 0x80;
@@ -121,6 +122,7 @@ enum MessageType {
             case Message.Reuse m -> REUSE;
             case Message.Renew m -> RENEW;
             case Message.Sets m -> SETS;
+            case Message.Permit m -> PERMIT;
         };
     }
 }

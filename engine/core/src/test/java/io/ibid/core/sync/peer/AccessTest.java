@@ -6,6 +6,7 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.relay.TestVerifiers;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.DocumentId;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class AccessTest {
     private static final PeerKey OWN = PeerKey.of(HexFormat.of().parseHex("02" + "07".repeat(32)));
 
-    private final Access access = new Access(OWN, true);
+    private final Access access = new Access(OWN, true, TestVerifiers.unused());
 
     private static RemotePeer remote(boolean isServer) {
         return new RemotePeer(
@@ -53,7 +54,7 @@ class AccessTest {
 
     @Test
     void a_device_sends_no_information_but_its_own() {
-        Access ofDevice = new Access(OWN, false);
+        Access ofDevice = new Access(OWN, false, TestVerifiers.unused());
         assertThat(ofDevice.mayRead(remote(true), told(OWN.toString()))).isTrue();
         assertThat(ofDevice.mayRead(remote(true), told("another"))).isFalse();
         assertThat(ofDevice.mayRead(remote(false), told(OWN.toString()))).isFalse();

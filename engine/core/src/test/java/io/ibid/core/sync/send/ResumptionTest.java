@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.relay.TestVerifiers;
 import io.ibid.core.store.TestStore;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.image.CommitChain;
@@ -38,7 +39,7 @@ class ResumptionTest {
                     resume,
                     remote,
                     List.of(),
-                    new FilterTags(new Access(remote.peerKey(), false), remote, null),
+                    new FilterTags(new Access(remote.peerKey(), false, TestVerifiers.unused()), remote, null),
                     published);
             return reset == null ? null : reset.reason();
         }

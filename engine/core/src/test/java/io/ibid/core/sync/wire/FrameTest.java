@@ -307,6 +307,16 @@ class FrameTest {
     }
 
     @Test
+    void a_permit_is_one_skippable_blob() {
+        FrameWriter writer = greeting();
+        writer.add(new Message.Permit(new byte[] {7, 8}));
+        byte[] frame = writer.take();
+        assertThat(frame).endsWith(155, 2, 7, 8);
+        assertThat(((Message.Permit) read(greeted(), frame).getFirst()).encoded())
+                .containsExactly(7, 8);
+    }
+
+    @Test
     void a_signature_precedes_its_entry_and_must_fit_it() {
         Delta delta = new Histories(5).next();
         Delta other = new Delta(

@@ -2,6 +2,7 @@ package io.ibid.peer.transport.tls;
 
 import io.ibid.core.auth.Attestation;
 import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.WritePermit;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -178,7 +179,7 @@ public final class CertificateAuthority {
     }
 
     /**
-     * Signs a revocation or an attestation, so that {@link io.ibid.core.env.Signatures#isSigned} accepts it for
+     * Signs a revocation, an attestation or a permit, so that {@link io.ibid.core.env.Signatures#isSigned} accepts it for
      * {@link #publicKey}.
      */
     public byte[] sign(byte[] message) {
@@ -228,6 +229,12 @@ public final class CertificateAuthority {
                             EncodedCredential.GRANT_HASH_OID,
                             Der.element(Der.OCTET_STRING, Sha256.digest().digest(encoded)))
                     .extension(EncodedCredential.ATTESTATION_OID, Der.element(Der.OCTET_STRING, attestation));
+            if (!grant.isServer()) {
+                byte[] permit = WritePermit.sign(publicKey(), peer, grant, hasSets, this::sign)
+                        .signature()
+                        .bytes();
+                builder.extension(EncodedCredential.PERMIT_OID, Der.element(Der.OCTET_STRING, permit));
+            }
             if (hasSets) {
                 builder.extension(EncodedCredential.SETS_OID, Der.element(Der.OCTET_STRING, new byte[0]));
             }

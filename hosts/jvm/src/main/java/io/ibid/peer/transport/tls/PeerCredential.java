@@ -2,6 +2,7 @@ package io.ibid.peer.transport.tls;
 
 import io.ibid.core.auth.Attestation;
 import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.WritePermit;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
@@ -121,6 +122,11 @@ public record PeerCredential(
     @Override
     public @Nullable Attestation attestation() {
         return encoded().attestation();
+    }
+
+    @Override
+    public @Nullable WritePermit permit() {
+        return encoded().permit();
     }
 
     @Override

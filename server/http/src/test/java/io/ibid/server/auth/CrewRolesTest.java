@@ -1,0 +1,110 @@
+package io.ibid.server.auth;
+
+import static io.ibid.server.auth.ShopFixture.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.Ditto;
+import io.ibid.server.RealServer;
+import io.ibid.testkit.FreePort;
+import io.ibid.testkit.Wait;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The purser, Bob and Ann stand in a row, and only Ann reaches the server. A roster lets each write what is theirs. */
+@Tag("slow")
+final class CrewRolesTest {
+    private static final String LOGIN = """
+            {'authenticated': true, 'userID': 'USER', 'expirationSeconds': 3600, 'permissions': {
+              'sets': [{'name': 'me', 'query': 'SELECT _id FROM roster WHERE _id = :user'},
+                       {'name': 'leads', 'query': 'SELECT _id FROM roster WHERE _id = :user AND isPurser'}],
+              'read': {'queriesByCollection': {'orders': ['true'], 'refunds': ['true']}},
+              'write': {'queriesByCollection': {'orders': ['_id.user IN {{me}}'], 'refunds': ['_id.user IN {{leads}}']}}}}""";
+
+    @TempDir
+    Path folder;
+
+    private final List<Ditto> tablets = new ArrayList<>();
+    private FakeProvider provider;
+    private RealServer server;
+    private Ditto purser;
+    private Ditto bob;
+    private Ditto ann;
+
+    /** The purser and Bob log in. Then the server moves to a port that only Ann knows. */
+    @BeforeEach
+    void board() throws IOException {
+        provider = new FakeProvider();
+        server = ShopFixture.server(folder, provider);
+        rows(
+                server,
+                "INSERT INTO roster DOCUMENTS ({'_id': 'ann'}), ({'_id': 'bob'}), ({'_id': 'pam', 'isPurser': true})");
+        purser = loggedIn("pam");
+        bob = loggedIn("bob");
+        server.close();
+        server = ShopFixture.server(folder, provider);
+        ann = loggedIn("ann");
+        start(purser, List.of(start(bob, List.of(start(ann, List.of())))));
+    }
+
+    @AfterEach
+    void stop() {
+        tablets.reversed().forEach(Ditto::close);
+        server.close();
+        provider.close();
+    }
+
+    private Ditto loggedIn(String user) {
+        provider.replies(200, LOGIN.replace("USER", user));
+        Ditto tablet = ShopFixture.till(folder.resolve(user), ShopFixture.url(server));
+        tablets.add(tablet);
+        ShopFixture.logIn(tablet);
+        return tablet;
+    }
+
+    /** Returns the address at which the tablet listens. */
+    private static String start(Ditto tablet, List<String> dials) throws IOException {
+        int port = FreePort.choose();
+        tablet.updateTransportConfig(config -> {
+            config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port);
+            config.connect().setTcpServers(dials);
+        });
+        tablet.sync.registerSubscription("SELECT * FROM orders");
+        tablet.sync.registerSubscription("SELECT * FROM refunds");
+        tablet.sync.start();
+        return "127.0.0.1:" + port;
+    }
+
+    private static void insert(Ditto tablet, String collection, String user, int number) {
+        rows(
+                tablet,
+                "INSERT INTO %s DOCUMENTS ({'_id': {'user': '%s', 'n': %d}, 'cents': 6000})"
+                        .formatted(collection, user, number));
+    }
+
+    @Test
+    void changes_cross_the_readers_under_their_signers_present_rights() {
+        insert(bob, "orders", "bob", 1);
+        insert(purser, "refunds", "pam", 1);
+        Wait.until(() -> rows(server, "SELECT * FROM orders").size() == 1);
+        Wait.until(() -> rows(server, "SELECT * FROM refunds").size() == 1);
+        assertThat(tablets)
+                .allSatisfy(tablet -> assertThat(
+                                rows(tablet, "SELECT * FROM system:sync_diagnosis WHERE cause != 'server_unreachable'"))
+                        .isEmpty());
+
+        rows(server, "DELETE FROM roster WHERE _id = 'bob'");
+        insert(bob, "orders", "bob", 2);
+        Wait.until(() -> rows(ann, "SELECT * FROM system:sync_degradations").size() == 1);
+        assertThat(rows(server, "SELECT * FROM orders")).hasSize(1);
+
+        rows(server, "INSERT INTO roster DOCUMENTS ({'_id': 'bob'})");
+        Wait.until(() -> rows(server, "SELECT * FROM orders").size() == 2);
+    }
+}
