@@ -265,8 +265,14 @@ public final class Receiver {
         if (phase instanceof Phase.Loading && sets != null && tokens.peek(snapshot) == null) {
             return true;
         }
+        ResumeToken token = phase instanceof Phase.Loading ? tokens.peek(snapshot) : tokens.current();
+        ResumeToken.Partial partial = token == null ? null : token.partial();
+        // Only its checkpoint shows how far a progressive backfill has read, and an eviction may void that.
+        if (partial != null && (partial.checkpoint() == null || snapshot.image().evictions() > 0)) {
+            return true;
+        }
         if (phase.start() == Start.WITHOUT_TOKEN) {
-            return tokens.current() == null; // a progressive backfill has a token without a position
+            return partial == null;
         }
         return phase.isAfterResume()
                 ? phase.start() == Start.TOKEN_DROPPED

@@ -72,6 +72,15 @@ final class Resumption {
         return chain.getAsInt() == resume.chain() || Ablation.NOCHAIN.isOn() ? null : Message.Reset.Reason.CHAIN;
     }
 
+    /** Returns whether the lane was read at a commit that our history lacks, which proves a restore. */
+    static boolean isOfLostHistory(Message.Checkpoint checkpoint, Published snapshot) {
+        if (checkpoint.readAt() > snapshot.commitId()) {
+            return true;
+        }
+        OptionalInt chain = snapshot.chainTail(checkpoint.readAt());
+        return chain.isPresent() && chain.getAsInt() != checkpoint.chain();
+    }
+
     /** Returns whether the interrupted lane of these subscriptions may continue from its checkpoint. */
     static boolean mayResumeLane(
             Message.BackfillOffer backfill,

@@ -232,6 +232,7 @@ public final class Sender {
             awaitsRedelivery = reportRollback(resume, snapshot)
                     && snapshot.retained().deliveredSize().documents() > 0;
             boolean isTokenIntact = applyToken(resume, snapshot);
+            renewIfOffersProveRestore(resume, snapshot);
             SendLane reopened = reopenCollections();
             if (!Ablation.DROP_QUEUED_REPAIRS.isOn()) {
                 loadRepairs();
@@ -337,6 +338,14 @@ public final class Sender {
             context.tags().resume(resume.tags());
         }
         return reset == null;
+    }
+
+    /** The remote peer shows the batches of a progressive backfill, and returns lost ones only to a new store id. */
+    private void renewIfOffersProveRestore(Message.Resume resume, Published snapshot) {
+        if (resume.backfills().stream().anyMatch(offer -> Resumption.isOfLostHistory(offer.checkpoint(), snapshot))) {
+            host.storeIdRenewal()
+                    .request("remote peer " + remote.peerKey() + " has read commits that this store does not have");
+        }
     }
 
     private void startLane(SendLane lane, ResumePlan.Start start, Message.Resume resume, Published snapshot) {
