@@ -1,5 +1,7 @@
 package io.ibid.cli.checkout;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.Level;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.simulation.FailoverRun;
@@ -128,7 +130,7 @@ public final class SimulateCommand implements Callable<Integer> {
                             + " runs restore folders from backups. Default: mixed, which is tiny for odd seeds; production with --break.")
     private RunOptions.@Nullable Thresholds thresholds;
 
-    @Option(names = "--trace", description = "Print everything that happens. Only with --seed.")
+    @Option(names = "--trace", description = "Print everything that happens, with the warnings of the databases. Only with --seed.")
     private boolean traced;
 
     @Option(
@@ -148,6 +150,20 @@ public final class SimulateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        // Simulated disks and links fail all the time, so the databases' logs are only noise outside a trace.
+        Logger engine = (Logger) LoggerFactory.getLogger("io.ibid");
+        Level before = engine.getLevel();
+        if (!traced && System.getProperty("ibid.log") == null) {
+            engine.setLevel(Level.OFF);
+        }
+        try {
+            return simulate();
+        } finally {
+            engine.setLevel(before);
+        }
+    }
+
+    private int simulate() {
         PrintWriter out = spec.commandLine().getOut();
         if ("list".equals(broken)) {
             Rule.table().forEach(out::println);
@@ -171,13 +187,6 @@ public final class SimulateCommand implements Callable<Integer> {
         }
         Ablation ablation = broken == null ? Ablation.NONE : ablation(broken);
         long[] range = range();
-        if (System.getProperty("ibid.log") == null) {
-            // Simulated disks fail all the time, so the databases' logs are only noise. The property is read when
-            // logging starts.
-            System.setProperty("ibid.log", "OFF");
-        }
-        // Start SLF4J here, because it prints a warning when several runs start it concurrently.
-        LoggerFactory.getILoggerFactory();
         if (hasTeams || (broken != null && Rule.valueOf(ablation.name()).needsTeams())) {
             return teams(range, ablation);
         }

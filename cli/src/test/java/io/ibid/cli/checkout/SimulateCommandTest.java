@@ -3,6 +3,10 @@ package io.ibid.cli.checkout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.slf4j.LoggerFactory;
+import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.Logger;
 import io.ibid.cli.Main;
 import io.ibid.simulation.SimulationRuns;
 import io.ibid.transfer.message.CommandFailure;
@@ -36,6 +40,23 @@ class SimulateCommandTest {
         assertThat(run("simulate", "--seeds", "1..100", "--break", "halfunit")).isEqualTo(1);
         assertThat(err.toString()).startsWith("error: seed ").contains("repeat it with ./ibid simulate --seed ");
         assertThat(out.toString().lines().count()).isGreaterThan(2);
+    }
+
+    @Test
+    @Tag("slow")
+    void a_clean_run_logs_only_with_its_trace() {
+        Logger engine = (Logger) LoggerFactory.getLogger("io.ibid");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        engine.addAppender(log);
+        try {
+            assertThat(run("simulate", "--seed", "2", "--storm", "--peers", "2")).isZero();
+            assertThat(log.list).isEmpty();
+            assertThat(run("simulate", "--seed", "2", "--storm", "--peers", "2", "--trace")).isZero();
+            assertThat(log.list).isNotEmpty();
+        } finally {
+            engine.detachAppender(log);
+        }
     }
 
     @Test
