@@ -1,5 +1,6 @@
 package io.ibid.simulation.kernel;
 
+import io.ibid.core.store.image.Stub;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Delta;
@@ -26,7 +27,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica of a single document. It imitates what a store does around the merge code, and keeps the oracle's
+ * One replica of a single document. It calls the merge code and the {@link Stub} as a store does, and keeps the oracle's
  * records.
  */
 final class Replica {
@@ -47,11 +48,11 @@ final class Replica {
     /** For each sender, the sender's commit up to which this replica has all changes. */
     final SortedMap<Integer, Long> tokens = new TreeMap<>();
 
-    private Author author;
+    private final Author epochAuthor;
     private int opening;
-    private long stub;
+    private Stub stub = Stub.NONE;
 
-    /** The copy of an evicted document that the stub keeps, with the oracle's events of it. Null if no copy is kept. */
+    /** The hidden copy of the evicted document, with the oracle's events of it. Null if no copy is kept. */
     private @Nullable Kept kept;
 
     private record Kept(Delta document, BitSet known) {}
@@ -59,7 +60,7 @@ final class Replica {
     Replica(History history, int number) {
         this.history = history;
         this.number = number;
-        this.author = Author.derive(new byte[] {(byte) number}, new byte[16], 0);
+        this.epochAuthor = Author.derive(new byte[] {(byte) number}, new byte[16], 0);
         this.clock = new HybridClock(history.now, 0, HybridClock.HARD_BOUND_MS);
     }
 
@@ -75,22 +76,23 @@ final class Replica {
 
     /** Merges the kept copy back, so that the replica can write under the same actor. */
     private void resumeFromCopy() {
-        if (kept != null && document.merge(kept.document(), commit + 1).changed()) {
+        if (kept != null && stub.ownHlc() != 0 && document.merge(kept.document(), commit + 1).changed()) {
             commit++;
             known.or(kept.known());
-            history.check(this);
+            merged();
         }
         kept = null;
     }
 
     private Dot nextDot() {
-        if (author.needsSuccessor(document.vv(), stub)) {
-            author = author.successor();
-            stub = 0;
-            kept = null;
-        }
         long tick = clock.tick(history.now + skewMs);
+        Author author = stub.author(document.vv(), epochAuthor);
         return new Dot(HybridClock.timeFor(document.vv(), tick), author.actorFor(document.vv(), opening));
+    }
+
+    private void merged() {
+        stub = stub.afterMerge(document::vv, epochAuthor);
+        history.check(this);
     }
 
     /** Runs the statements in one transaction. A statement that finds no document does nothing. */
@@ -192,7 +194,7 @@ final class Replica {
     /** Checks that an INSERT of an invisible document reads back exactly the fields that it wrote. */
     private void requireFresh(List<Statement.Write> writes) {
         Document alone = new Document();
-        Edit edit = alone.edit(new Dot(1, author.name()));
+        Edit edit = alone.edit(new Dot(1, epochAuthor.name()));
         writes.forEach(write -> write(write, edit, new Event(0, edit.dot(), new BitSet())));
         if (!shown().document().equals(DocumentView.of(alone.reading()).document())) {
             history.violation("an insert where nothing was shown reads back " + shown().document());
@@ -201,6 +203,7 @@ final class Replica {
 
     private void committed(Document before, Edit edit, Event event) {
         commit++;
+        stub = stub.afterWrite(before.vv(), edit.dot().actor(), epochAuthor);
         history.events.add(event);
         known.set(event.id);
         seal(before, edit.delta());
@@ -247,11 +250,10 @@ final class Replica {
     // ---- evictions, purges and merges
 
     void evict() {
-        if (author.hasEvent(document.vv(), stub)) {
-            stub = author.lastEvent(document.vv(), opening);
-        }
-        // Odd replicas keep a copy, so that histories have both ways to write after an eviction.
-        if (number % 2 == 1 && stub != 0 && author.hasEvent(document.vv(), stub)) {
+        stub = stub.afterRemoval(document.vv(), epochAuthor, opening);
+        // A store continues from a copy only in crowded documents. Odd replicas always do, so that histories have both ways to
+        // write after an eviction.
+        if (number % 2 == 1 && stub.ownHlc() != 0 && stub.lastAuthor(epochAuthor).hasEvent(document.vv(), stub.ownHlc())) {
             kept = new Kept(document.extract(Known.NOTHING), known);
         }
         document = new Document();
@@ -308,7 +310,7 @@ final class Replica {
         document = results.get(history.random.nextInt(results.size()));
         known.or(other.known);
         tokens.put(other.number, other.commit);
-        history.check(this);
+        merged();
     }
 
     private void checkOutcome(Replica other, Document result, MergeOutcome outcome) {
@@ -341,6 +343,6 @@ final class Replica {
             commit++;
         }
         known.or(packet.known());
-        history.check(this);
+        merged();
     }
 }

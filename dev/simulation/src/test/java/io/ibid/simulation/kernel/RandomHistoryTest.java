@@ -17,6 +17,25 @@ class RandomHistoryTest {
     static final int SCALE = Boolean.getBoolean("ibid.long") ? 10 : 1;
 
     @Test
+    void a_replica_that_evicts_twice_and_gets_an_older_version_back_reuses_no_dot() {
+        History history = new History(0, 3);
+        Replica writer = history.replica(0);
+        writer.run(Statement.insert(Statement.set("a", 1)));
+        history.replica(1).pull(writer);
+        writer.evict();
+        writer.pull(history.replica(1));
+        writer.run(Statement.update(Statement.set("a", 2)));
+        history.replica(2).pull(writer);
+        writer.evict();
+        writer.pull(history.replica(1));
+        writer.run(Statement.update(Statement.set("b", 3)));
+        history.settle();
+
+        assertThat(history.violations).isEmpty();
+        assertThat(history.events.get(2).dot.actor()).isNotEqualTo(history.events.get(1).dot.actor());
+    }
+
+    @Test
     void replicas_show_what_the_events_they_know_mean_and_converge() {
         int reads = 0;
         int anomalies = 0;
