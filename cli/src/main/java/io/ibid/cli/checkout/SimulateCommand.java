@@ -1,7 +1,7 @@
 package io.ibid.cli.checkout;
 
-import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.simulation.FailoverRun;
@@ -130,7 +130,9 @@ public final class SimulateCommand implements Callable<Integer> {
                             + " runs restore folders from backups. Default: mixed, which is tiny for odd seeds; production with --break.")
     private RunOptions.@Nullable Thresholds thresholds;
 
-    @Option(names = "--trace", description = "Print everything that happens, with the warnings of the databases. Only with --seed.")
+    @Option(
+            names = "--trace",
+            description = "Print everything that happens, with the warnings of the databases. Only with --seed.")
     private boolean traced;
 
     @Option(

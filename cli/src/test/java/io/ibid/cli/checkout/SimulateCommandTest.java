@@ -3,10 +3,9 @@ package io.ibid.cli.checkout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.slf4j.LoggerFactory;
-import ch.qos.logback.core.read.ListAppender;
-import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.ibid.cli.Main;
 import io.ibid.simulation.SimulationRuns;
 import io.ibid.transfer.message.CommandFailure;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class SimulateCommandTest {
     private final StringWriter out = new StringWriter();
@@ -50,9 +50,11 @@ class SimulateCommandTest {
         log.start();
         engine.addAppender(log);
         try {
-            assertThat(run("simulate", "--seed", "2", "--storm", "--peers", "2")).isZero();
+            assertThat(run("simulate", "--seed", "2", "--storm", "--peers", "2"))
+                    .isZero();
             assertThat(log.list).isEmpty();
-            assertThat(run("simulate", "--seed", "2", "--storm", "--peers", "2", "--trace")).isZero();
+            assertThat(run("simulate", "--seed", "2", "--storm", "--peers", "2", "--trace"))
+                    .isZero();
             assertThat(log.list).isNotEmpty();
         } finally {
             engine.detachAppender(log);

@@ -12,6 +12,7 @@ import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.simulation.disk.Destruction;
@@ -80,14 +81,13 @@ public final class SimulationRun implements Simulation {
     private static final double SHOP_ACTIONS_PER_PEER_AND_SECOND = 0.7;
     private static final double MOVES_PER_PEER_AND_SECOND = 0.1;
     private static final long INSPECTION_US = 500_000;
-    private static final long QUIET_US = 5_000_000;
-    private static final long STAGING_POLL_US = 100_000;
 
     /** The time that radios get to notice their lost links and to form a stable mesh. */
     private static final long RADIO_MESH_US = 60_000_000;
 
     private final RunPlan plan;
     private final VirtualTime time = new VirtualTime();
+    private final Quiescence quiescence = new Quiescence(time, this::isAnythingStaged, this::lastBuildStepUs);
     private final Trace trace;
     private final Oracle oracle;
     private final SplittableRandom random;
@@ -108,7 +108,6 @@ public final class SimulationRun implements Simulation {
     private final List<ObserverOracle> observerOracles = new ArrayList<>();
     private boolean busy = true;
     private long commits;
-    private long lastCommitUs;
     private long steps;
 
     private record Shop(ShopDay day, ShopOracle oracle) {}
@@ -239,7 +238,7 @@ public final class SimulationRun implements Simulation {
     }
 
     private void inspectRegularly(ShopOracle shopOracle) {
-        time.after(busy ? INSPECTION_US : QUIET_US, () -> {
+        time.after(busy ? INSPECTION_US : Quiescence.QUIET_US, () -> {
             inspection.run(shopOracle::inspect);
             inspectRegularly(shopOracle);
         });
@@ -383,44 +382,17 @@ public final class SimulationRun implements Simulation {
         seen.requireNoViolationReported();
     }
 
-    /**
-     * Anti-entropy may repair an unselected copy at any time, so the run does not end while that is passed on. The wait
-     * is bounded.
-     */
     private void runUntilQuiet() {
         time.runUntil(time.nowUs() + plan.calmMs() * 1_000);
-        runWhileActive();
+        quiescence.await(plan.overtimeMs() * 1_000, plan.heartbeatMs() * 1_000);
     }
 
-    private void runWhileActive() {
-        long deadlineUs = time.nowUs() + plan.overtimeMs() * 1_000;
-        while (time.nowUs() < deadlineUs && (isAnythingStaged() || time.nowUs() - lastProgressUs() < QUIET_US)) {
-            time.runUntil(time.nowUs() + QUIET_US);
-        }
-        finishUnitsInFlight();
-    }
-
-    /**
-     * Each round of anti-entropy offers the refused changes again, so the deadline may fall into such a unit. Bytes
-     * that stay staged outlast this bounded wait.
-     */
-    private void finishUnitsInFlight() {
-        long deadlineUs = time.nowUs() + QUIET_US;
-        while (time.nowUs() < deadlineUs && isAnythingStaged()) {
-            time.runUntil(time.nowUs() + STAGING_POLL_US);
-        }
-    }
-
-    /** A unit makes one commit whatever its size, so until then only the steps of its build show progress. */
-    private long lastProgressUs() {
-        long lastUs = lastCommitUs;
-        for (SimulatedPeer peer : peers) {
-            SimulatedPeer.Process process = peer.process();
-            if (process != null) {
-                lastUs = Math.max(lastUs, process.lastBuildStepUs());
-            }
-        }
-        return lastUs;
+    private long lastBuildStepUs() {
+        return peers.stream()
+                .map(SimulatedPeer::process)
+                .mapToLong(process -> process == null ? 0 : process.lastBuildStepUs())
+                .max()
+                .orElse(0);
     }
 
     private boolean isAnythingStaged() {
@@ -618,7 +590,10 @@ public final class SimulationRun implements Simulation {
 
     private void published(SimulatedPeer peer, Commit commit) {
         commits++;
-        lastCommitUs = time.nowUs();
+        quiescence.onCommit();
+        if (commit.collections().contains(DocumentKey.SMALL_PEER_INFO)) {
+            quiescence.onPeerInfo();
+        }
         StringBuilder touched = new StringBuilder();
         for (Touch touch : commit.touched()) {
             touched.append(touch.evicted() ? " -" : " ").append(Oracle.name(touch.key()));
@@ -626,7 +601,7 @@ public final class SimulationRun implements Simulation {
         trace.add(peer.address(), commit.origin() == null ? "commit" : "unit", commit.id() + touched.toString());
         StoreId origin = commit.origin();
         if (origin != null && plan.scenario() == null) {
-            meshOracle.backfilled(peer.number(), commit.after(), origin);
+            meshOracle.applied(peer.number(), commit.after(), origin);
             if (plan.isStormy()) {
                 meshOracle.tokenHolds(peer.number(), commit.after(), origin);
             }

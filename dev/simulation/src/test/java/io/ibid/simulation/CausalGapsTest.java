@@ -2,9 +2,13 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.sync.context.SessionContext;
+import io.ibid.core.sync.session.Interceptor;
+import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Machine;
+import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.MeshOracle;
 import io.ibid.simulation.population.Population;
@@ -51,6 +55,36 @@ class CausalGapsTest extends SessionFixture {
         assertThat(Lab.knows(ben, "questions", "q")).isTrue();
         assertThat(Lab.row(ben, "sync_peers", anna.peerKey().toString()).get("causal_gaps"))
                 .isEqualTo(Value.of(2));
+    }
+
+    @Test
+    void a_unit_that_is_decided_again_after_a_failed_write_counts_nothing() {
+        anna = lab.peer(false);
+        ben = lab.peer(false);
+        lab.start(anna, List.of(), QUESTIONS, ANSWERS);
+        lab.write(anna, t -> Lab.insert(t, "questions", "q", "x", 1));
+        lab.write(anna, t -> Lab.insert(t, "answers", "a", "x", 1));
+        ben.interceptor = () -> new Interceptor() {
+            private boolean hasFailed;
+
+            @Override
+            public Message inbound(SessionContext session, Message message) {
+                if (message instanceof Message.Cut && !hasFailed) {
+                    hasFailed = true;
+                    ben.disk().inject(PowerCutStorage.Fault.DISK_FULL);
+                }
+                return message;
+            }
+        };
+        lab.start(ben, List.of(anna), QUESTIONS, ANSWERS);
+        lab.run(500);
+        assertThat(Lab.knows(ben, "answers", "a")).isFalse();
+
+        ben.disk().repair();
+        lab.run(30_000);
+
+        assertThat(Lab.knows(ben, "answers", "a")).isTrue();
+        assertThat(MeshOracle.gaps(Lab.process(ben))).isZero();
     }
 
     @Test

@@ -2,12 +2,15 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.wire.HeldStep;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Ablation;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Path;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Oracle;
 import java.util.List;
@@ -190,6 +193,51 @@ class HeldTest extends SessionFixture {
         TreeMap<String, SyncScope> scopes = new TreeMap<>();
         scopes.put("cars", scope);
         Lab.process(server).database().sync().restrictTo(new SyncScopes(scopes));
+    }
+
+    /** The page waits for the answer to a CUT, when a new index and a reopened scope make its lane ask for the filter. */
+    @Test
+    void a_request_for_a_filter_adds_no_candidate_to_a_full_page() {
+        Tuning small = Tuning.production()
+                .with(SyncThreshold.HELD_CANDIDATES, 2)
+                .with(SyncThreshold.INDEXED_BACKFILL_DOCUMENTS, 1);
+        try (Tuning.Scope tuned = small.install()) {
+            server = lab.peer(true);
+            device = lab.deviceWithSlowDisk();
+            lab.start(server, List.of());
+            insert("r", 5, "red");
+            insert("b", 1, "blue");
+            lab.start(device, List.of(server), "SELECT * FROM notes");
+            lab.run(20_000);
+            lab.sent.clear();
+            lab.subscribe(device, BLUE);
+            while (lab.labels().stream().noneMatch(label -> label.startsWith("RESUME_OK"))) {
+                lab.time.step();
+            }
+            lab.network.cut(device.address(), server.address());
+            lab.run(20);
+            lab.write(server, t -> Lab.insert(t, "notes", "n", "x", 1));
+            lab.run(20);
+            lab.network.healAll();
+            lab.run(20);
+            IndexShape.Key color = new IndexShape.Key(Path.of("color"), false);
+            Lab.process(server)
+                    .database()
+                    .indexing()
+                    .create(new IndexShape("cars", "colors", List.of(color), true), false, failure -> {});
+            lab.run(20);
+            scope(SyncScope.LOCAL_PEER_ONLY);
+            lab.run(20);
+            scope(SyncScope.ALL_PEERS);
+            lab.run(20);
+            assertThat(said()).isEmpty();
+
+            lab.run(30_000);
+
+            assertThat(said().getFirst()).isEqualTo(new HeldStep.Ask(2));
+            assertThat(lab.errors()).isEmpty();
+            assertThat(color("b0")).isEqualTo("blue");
+        }
     }
 
     /** Ten bits for each document that is held, however many have changed. */

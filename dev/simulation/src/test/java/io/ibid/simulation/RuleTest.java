@@ -6,9 +6,11 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.kernel.Histories;
+import io.ibid.simulation.oracle.Shares;
 import io.ibid.simulation.scenario.Bias;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -63,8 +65,26 @@ class RuleTest {
         assertThat(SimulationRuns.unseen(said))
                 .as("random runs seldom reject a token")
                 .noneMatch(message -> message.startsWith("RESET"));
-        SimulationRuns.run(1, 40, RunOptions.STORMY, 0, report -> said.addAll(report.messages()));
+        FirstStorms.REPORTS.forEach(report -> said.addAll(report.messages()));
         assertThat(SimulationRuns.unseen(said)).isEmpty();
+    }
+
+    /** An oracle that exempts too much finds nothing. */
+    @Test
+    void storms_check_the_minimum_share_of_each_invariant() {
+        SimulationRunTest.assertMinimumShares(FirstStorms.REPORTS);
+    }
+
+    @Test
+    void a_share_below_its_minimum_is_reported() {
+        assertThat(Shares.shortfalls(Map.of("I2", new Shares.Share(74, 100), "I3", new Shares.Share(75, 100))))
+                .contains("I2 has checked 74% of 100, not 75%", "I4 has checked nothing, not 99%")
+                .noneMatch(line -> line.startsWith("I3 "));
+    }
+
+    /** Runs its storms at the first use, for all tests. */
+    private static final class FirstStorms {
+        static final List<SimulationRun.Report> REPORTS = SimulationRunTest.run(1, 40, RunOptions.STORMY);
     }
 
     /**

@@ -9,6 +9,8 @@ import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.oracle.Shares;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,10 +44,11 @@ class SimulationRunTest {
         return reports;
     }
 
-    @Test
-    @Tag("slow")
-    void a_unit_that_arrives_after_its_sender_has_changed_users_counts_as_synced_under_the_former_login() {
-        run(930_100_412, 930_100_412, RunOptions.STORMY);
+    static void assertMinimumShares(List<SimulationRun.Report> storms) {
+        Map<String, Shares.Share> shares = new TreeMap<>();
+        storms.forEach(storm ->
+                storm.shares().forEach((invariant, share) -> shares.merge(invariant, share, Shares.Share::plus)));
+        assertThat(Shares.shortfalls(shares)).as(Shares.describe(shares)).isEmpty();
     }
 
     @Test
@@ -78,57 +81,6 @@ class SimulationRunTest {
         assertThat(destroyedWrites).isPositive();
     }
 
-    /**
-     * In this storm a full disk rejects the mark that precedes a store's first write, and the unit is decided again.
-     */
-    @Test
-    @Tag("slow")
-    void a_unit_whose_first_write_has_failed_counts_no_causal_gap() {
-        run(53_001_743, 53_001_743, RunOptions.STORMY.tiny());
-    }
-
-    /** In this storm a backup holds a unit that no reader has seen, and a sync scope has kept documents out of it. */
-    @Test
-    @Tag("slow")
-    void a_restored_unit_may_lack_what_a_scope_has_withheld() {
-        run(1_242, 1_242, RunOptions.STORMY.tiny());
-    }
-
-    /** In this storm an indexed backfill begins while a full page of HELD candidates waits for its request. */
-    @Test
-    @Tag("slow")
-    void a_request_for_a_filter_adds_no_candidate_to_a_full_page() {
-        run(538_655_645, 538_655_645, RunOptions.STORMY.tiny());
-    }
-
-    /** In this storm a server stores a device's retained copy, evicts it, and crashes before it has published either. */
-    @Test
-    @Tag("slow")
-    void a_write_has_arrived_although_no_reader_of_the_server_has_seen_it() {
-        run(272_671_708, 272_671_708, RunOptions.STORMY.tiny());
-    }
-
-    /** In this storm anti-entropy sends two refused changes every few seconds, and also at the deadline. */
-    @Test
-    @Tag("slow")
-    void a_run_does_not_end_within_a_round_of_anti_entropy() {
-        run(272_676_325, 272_676_325, RunOptions.STORMY.tiny());
-    }
-
-    /** In this storm a backup holds the retained copy of a write that no reader has seen. */
-    @Test
-    @Tag("slow")
-    void a_restored_device_may_lack_what_it_has_hidden_unseen() {
-        run(889_989_834, 889_989_834, RunOptions.STORMY.tiny());
-    }
-
-    /** In this storm a slow device builds the tables of a unit for more than 5 s, one document per step. */
-    @Test
-    @Tag("slow")
-    void a_device_that_is_building_tables_is_not_quiet() {
-        run(805_891_343, 805_891_343, RunOptions.STORMY.tiny());
-    }
-
     /** {@link RuleTest} runs the first forty. */
     @Test
     @Tag("long")
@@ -141,7 +93,7 @@ class SimulationRunTest {
     void thousands_of_runs_keep_every_invariant() {
         run(20, Long.getLong("ibid.seeds", 5_200));
         run(10, 29, RunOptions.USUAL.tiny());
-        run(0, 5_000, RunOptions.STORMY);
+        assertMinimumShares(run(0, 5_000, RunOptions.STORMY));
     }
 
     /** Byte for byte, the numbers of commits and the times included. */

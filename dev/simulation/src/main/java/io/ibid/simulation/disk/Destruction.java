@@ -56,6 +56,11 @@ public final class Destruction {
                 Snapshot before = written.snapshot();
                 Snapshot after = damaged.snapshot()) {
             List<Batch.Put> spare = SpareNames.read(folder.afterKill(), StoreCipher.NONE);
+            // Without a manifest, the salvage cannot know that no table is missing.
+            coversUsers |= spare.isEmpty()
+                    && folder.names().stream()
+                            .filter(name -> name.startsWith("manifest"))
+                            .allMatch(name -> folder.firstFlip(name) >= 0);
             forEach(before, (key, value) -> {
                 if (isName(key, Keys.COLLECTION_NAMES)) {
                     collectionNumbers.put(
@@ -177,7 +182,7 @@ public final class Destruction {
 
     /**
      * Whether the device cannot tell who has written what: both copies of a user's entry are destroyed, or the spare
-     * file is destroyed together with entries that may have been a user's.
+     * file is destroyed together with both manifests, or with entries that may have been a user's.
      */
     public boolean coversUsers() {
         return coversUsers;

@@ -1,6 +1,5 @@
 package io.ibid.simulation.kernel;
 
-import io.ibid.core.store.image.Stub;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Delta;
@@ -15,6 +14,7 @@ import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.MergeOutcome;
 import io.ibid.core.crdt.Node;
 import io.ibid.core.crdt.SlotKey;
+import io.ibid.core.store.image.Stub;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
@@ -76,7 +76,9 @@ final class Replica {
 
     /** Merges the kept copy back, so that the replica can write under the same actor. */
     private void resumeFromCopy() {
-        if (kept != null && stub.ownHlc() != 0 && document.merge(kept.document(), commit + 1).changed()) {
+        if (kept != null
+                && stub.ownHlc() != 0
+                && document.merge(kept.document(), commit + 1).changed()) {
             commit++;
             known.or(kept.known());
             merged();
@@ -251,9 +253,12 @@ final class Replica {
 
     void evict() {
         stub = stub.afterRemoval(document.vv(), epochAuthor, opening);
-        // A store continues from a copy only in crowded documents. Odd replicas always do, so that histories have both ways to
+        // A store continues from a copy only in crowded documents. Odd replicas always do, so that histories have both
+        // ways to
         // write after an eviction.
-        if (number % 2 == 1 && stub.ownHlc() != 0 && stub.lastAuthor(epochAuthor).hasEvent(document.vv(), stub.ownHlc())) {
+        if (number % 2 == 1
+                && stub.ownHlc() != 0
+                && stub.lastAuthor(epochAuthor).hasEvent(document.vv(), stub.ownHlc())) {
             kept = new Kept(document.extract(Known.NOTHING), known);
         }
         document = new Document();

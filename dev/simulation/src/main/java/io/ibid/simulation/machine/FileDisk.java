@@ -257,6 +257,12 @@ public final class FileDisk implements Disk {
             return null;
         }
         String name = names.get(random.nextInt(names.size()));
+        damage(name, damage);
+        return name;
+    }
+
+    /** Flips bits at a random position of this file. */
+    public void damage(String name, Damage damage) {
         int position = random.nextInt(folder.durableBytes(name));
         int sector = position - position % SimulatedFolder.SECTOR_BYTES;
         int sectorBytes = Math.min(SimulatedFolder.SECTOR_BYTES, folder.durableBytes(name) - sector);
@@ -269,7 +275,6 @@ public final class FileDisk implements Disk {
         for (int i = 0; i < flips; i++) {
             folder.flip(name, sector + random.nextInt(sectorBytes), random.nextInt(Byte.SIZE));
         }
-        return name;
     }
 
     public boolean wasEverFullOrSalvaged() {

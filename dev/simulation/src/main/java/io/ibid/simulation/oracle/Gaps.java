@@ -9,8 +9,8 @@ import java.util.TreeMap;
 
 /**
  * The documents that one peer may lack because of an eviction, a restore or damage. The peer's own gap lasts until the
- * document is back. The peer also inherits a gap from a sender that lacks or withholds a document, but sends changes
- * that depend on it. An inherited gap exempts the peer from causal order until the document arrives, but from no other
+ * document is back. The peer also inherits a gap from a unit that may omit a document, but brings changes that depend
+ * on it. An inherited gap exempts the peer from causal order until the document arrives, but from no other
  * invariant.
  */
 final class Gaps {

@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
@@ -26,6 +27,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,15 +35,9 @@ import org.jspecify.annotations.Nullable;
  * Computes which guarantees apply to which peer and document, from the actions of the run. It trusts a database only
  * about which subscriptions are complete.
  *
- * <p>Causal order is guaranteed for the documents that a peer has subscribed to from the start, in two kinds of
- * network. Either all other peers have subscribed to those documents from the start too, or the peers form a tree in
- * which no peer subscribes to or writes a document that its parent does not subscribe to. Otherwise only eventual
- * convergence between neighbours is guaranteed.
- *
- * <p>Evictions, restores, sync scopes and logins exempt single peers for a while: see {@link Gaps} and
- * {@link Restrictions}. A subscription that is added during a first backfill may overtake that backfill, which then
- * counts as a later subscription. Priorities exempt no collection: a unit opens gaps only for the documents of a first
- * backfill that it has overtaken ({@link #inFirstBackfill}).
+ * <p>Each unit must keep causal order for the subscriptions that the receiver has had from the start, and for each later
+ * one that its sender has completed. What a unit may omit opens a gap, which the receiver passes on, and which closes when
+ * the document arrives: see {@link Gaps}. So no cause exempts another peer or a later time than it can affect.
  */
 public final class Guarantees {
     private final Population population;
@@ -68,13 +64,20 @@ public final class Guarantees {
     private boolean areClocksSteady = true;
     private final TreeSet<String> completed = new TreeSet<>();
     private final TreeSet<String> ownKinds = new TreeSet<>();
-    private final TreeMap<DocumentKey, Boolean> wantedByAll = new TreeMap<>();
+
+    /** The subscriptions that each peer has cancelled at some time. */
+    private final List<TreeSet<SimulatedQuery>> everCancelled = new ArrayList<>();
+
+    /** The peers that may show a part of a progressive backfill, until they report all subscriptions as complete. */
+    private final BitSet showingInPart = new BitSet();
+
+    private IntConsumer subscriptionListener = peer -> {};
 
     /** The peers for which some sender has completed the initial subscriptions. */
     private final BitSet settled = new BitSet();
 
+    /** The peers that have added a subscription before they were {@link #settled}, so that it may complete first. */
     private final BitSet subscribedEarly = new BitSet();
-    private final TreeSet<SimulatedQuery> overtaken = new TreeSet<>();
 
     /** By peer: the priority of each query. Empty in a run without priorities. */
     private final Map<Integer, Function<SimulatedQuery, Priority>> priorities = new TreeMap<>();
@@ -88,18 +91,24 @@ public final class Guarantees {
         for (SortedSet<SimulatedQuery> queries : population.queries()) {
             always.add(new TreeSet<>(queries));
             subscribed.add(new TreeSet<>(queries));
+            everCancelled.add(new TreeSet<>());
             scopes.add(new SyncScopes(new TreeMap<>()));
         }
     }
 
     /**
-     * Declares that the run uses progressive initial sync. Causal order is then guaranteed only for the subscriptions
-     * that a peer reports as complete.
+     * Declares that the run uses progressive initial sync. While a peer shows a backfill in part, causal order is
+     * guaranteed only for the subscriptions that it reports as complete.
      *
      * @param isReportedComplete whether a peer currently reports a subscription as complete
      */
     public void trustCompleteness(BiPredicate<Integer, SimulatedQuery> isReportedComplete) {
         isComplete = isReportedComplete;
+    }
+
+    /** Sets the listener that gets each peer whose subscriptions have just changed. */
+    void whenSubscriptionsChange(IntConsumer listener) {
+        subscriptionListener = listener;
     }
 
     // ---- actions of the run
@@ -113,7 +122,19 @@ public final class Guarantees {
     }
 
     private boolean isHeldToOrder(int peer, SimulatedQuery query) {
-        return completed.contains(peer + " " + query) || isComplete.test(peer, query);
+        return !showingInPart.get(peer) || completed.contains(peer + " " + query) || isComplete.test(peer, query);
+    }
+
+    /** Records that the peer shows a batch of a progressive backfill. */
+    void showsInPart(int peer) {
+        showingInPart.set(peer);
+    }
+
+    /** Records that no resume token of the peer has an unfinished progressive backfill. */
+    void hasNoPartialToken(int peer) {
+        if (showingInPart.get(peer) && subscribed(peer).stream().allMatch(query -> isComplete.test(peer, query))) {
+            showingInPart.clear(peer);
+        }
     }
 
     public void added(int peer, SimulatedQuery query) {
@@ -121,6 +142,7 @@ public final class Guarantees {
         if (!settled.get(peer)) {
             subscribedEarly.set(peer);
         }
+        subscriptionListener.accept(peer);
     }
 
     /** Records the priority that the peer gives each query. */
@@ -129,23 +151,53 @@ public final class Guarantees {
     }
 
     /**
-     * Returns the peer's initial subscriptions that a sender's units may still omit. With several priorities, the first
-     * backfills from that sender end one by one.
+     * Returns whether a first backfill of the peer may be overtaken: by one of another priority, or by that of a
+     * subscription which was added meanwhile.
      */
-    List<SimulatedQuery> inFirstBackfill(int peer, StoreId sender) {
-        Function<SimulatedQuery, Priority> priorityOf = priorities.get(peer);
-        if (priorityOf == null
+    boolean mayBeOvertaken(int peer) {
+        Function<SimulatedQuery, Priority> priorityOf = priorities.getOrDefault(peer, query -> Priority.NORMAL);
+        return subscribedEarly.get(peer)
                 || population.queries().get(peer).stream()
                                 .map(priorityOf)
                                 .distinct()
                                 .count()
-                        < 2) {
-            return List.of();
+                        > 1;
+    }
+
+    /** Returns the subscriptions for which the sender's unit with this token must have kept causal order. */
+    SortedSet<SimulatedQuery> orderedBy(int peer, StoreId sender, @Nullable ResumeToken token) {
+        SortedSet<SimulatedQuery> ordered = new TreeSet<>(everCompleteFrom(peer, sender));
+        // The unit that has completed a subscription may have been decided before it was cancelled and added again.
+        ordered.removeAll(everCancelled.get(peer));
+        if (token != null) {
+            ordered.addAll(queriesAmong(peer, token.complete()));
         }
-        Set<SimulatedQuery> complete = everCompleteFrom(peer, sender);
-        return always.get(peer).stream()
-                .filter(query -> !complete.contains(query))
-                .toList();
+        if (!mayBeOvertaken(peer)) {
+            ordered.addAll(always.get(peer));
+        }
+        return ordered;
+    }
+
+    /** Returns the subscriptions that the peer has had from the start, and the later ones that some sender has completed. */
+    SortedSet<SimulatedQuery> established(int peer) {
+        TreeSet<SimulatedQuery> established = new TreeSet<>(always.get(peer));
+        everComplete.getOrDefault(peer, Map.of()).values().forEach(established::addAll);
+        return established;
+    }
+
+    /**
+     * Returns whether the peer has a gap if it lacks the document, and only these subscriptions were kept in order. In a
+     * tree, nobody relies on a peer for a document outside its subscriptions.
+     */
+    boolean isLeftOut(int peer, DocumentKey key, SortedSet<SimulatedQuery> ordered) {
+        if (isIn(ordered, key)) {
+            return false;
+        }
+        return !population.isShrinking()
+                || subscribed(peer).stream()
+                        .anyMatch(query -> query.isMutable()
+                                ? query.collection().equals(key.collection()) && !ordered.contains(query)
+                                : query.covers(key));
     }
 
     private Set<SimulatedQuery> everCompleteFrom(int peer, StoreId sender) {
@@ -154,22 +206,29 @@ public final class Guarantees {
                 .computeIfAbsent(sender, first -> new TreeSet<>());
     }
 
-    /** Records that the peer has complete or partial backfills of some subscriptions from one sender. */
-    void backfilled(int peer, StoreId sender, Set<SimulatedQuery> complete, Set<SimulatedQuery> inPart) {
+    /** Records that the peer has complete backfills of some subscriptions from one sender. */
+    void backfilled(int peer, StoreId sender, Set<SimulatedQuery> complete) {
         everCompleteFrom(peer, sender).addAll(complete);
         if (complete.containsAll(always.get(peer))) {
             settled.set(peer);
-        } else if (subscribedEarly.get(peer)) {
-            always.get(peer).stream()
-                    .filter(query -> !complete.contains(query) && !inPart.contains(query))
-                    .forEach(overtaken::add);
         }
+    }
+
+    boolean isSettled(int peer) {
+        return settled.get(peer);
+    }
+
+    /** Records that the peer's folder holds the end of its first backfills, even if it has lost the resume tokens. */
+    void settled(int peer) {
+        settled.set(peer);
     }
 
     public void cancelled(int peer, SimulatedQuery query) {
         subscribed.get(peer).remove(query);
         always.get(peer).remove(query);
-        wantedByAll.clear();
+        everCancelled.get(peer).add(query);
+        everComplete.getOrDefault(peer, Map.of()).values().forEach(complete -> complete.remove(query));
+        subscriptionListener.accept(peer);
     }
 
     public void restricted(int peer, SyncScopes to) {
@@ -205,13 +264,20 @@ public final class Guarantees {
     }
 
     /**
-     * Whether the peer's database may hide the document on its own, after a change of user or a narrowing of rights.
+     * Whether a login may have taken the document out of this state: the peer has lacked the right to read it, or has
+     * evicted it and has had several users.
      */
-    boolean mayHide(int peer, DocumentKey key) {
+    boolean mayHaveHidden(int peer, DocumentKey key, Published state) {
+        boolean isShared = peersWithLostUsers.contains(peer)
+                || users.getOrDefault(peer, List.of()).stream()
+                                .map(User::name)
+                                .distinct()
+                                .count()
+                        > 1;
         return hasEverLacked(peer, rights -> rights.mayRead(key))
-                || peersWithLostUsers.contains(peer)
-                || (users.containsKey(peer)
-                        && users.get(peer).stream().map(User::name).distinct().count() > 1);
+                || (isShared
+                        && (state.wasEvicted(key)
+                                || !state.retained().copies(key).isEmpty()));
     }
 
     /** Records that damage has destroyed both copies of the peer's users, so that its next login is a change of user. */
@@ -239,12 +305,12 @@ public final class Guarantees {
     }
 
     /**
-     * Records that the peer's folder was replaced. Only the resume tokens in that folder show whether its first
-     * backfill has ended.
+     * Records that the peer's folder was replaced. Only that folder shows whether its first backfill has ended.
      */
     public void restored(int peer) {
         settled.clear(peer);
         everComplete.remove(peer);
+        showingInPart.set(peer);
     }
 
     void rolledBack(int peer, DocumentKey key) {
@@ -286,7 +352,6 @@ public final class Guarantees {
     /** Records that the document has lost its tenant field, and that no tombstone's hint has the tenant either. */
     void untraced(DocumentKey key) {
         untraced.add(key);
-        wantedByAll.remove(key);
     }
 
     /** Records that a clock has jumped. Timestamps then no longer follow the order of the writes. */
@@ -305,7 +370,7 @@ public final class Guarantees {
                 && outlived.isEmpty()
                 && restrictions.isEmpty()
                 && untraced.isEmpty()
-                && overtaken.isEmpty()
+                && subscribedEarly.isEmpty()
                 && priorities.isEmpty()
                 && subscribed.stream().flatMap(Collection::stream).noneMatch(SimulatedQuery::isMutable)
                 && (population.isShrinking() || isEqual)
@@ -346,7 +411,7 @@ public final class Guarantees {
      */
     boolean mayBeWithheld(int sender, int receiver, DocumentKey key, ResumeToken token) {
         Set<SimulatedQuery> complete = queriesAmong(receiver, token.complete());
-        boolean isComplete = always(receiver).stream()
+        boolean isComplete = established(receiver).stream()
                 .filter(query -> query.collection().equals(key.collection()))
                 .allMatch(complete::contains);
         return restrictions.mayWithhold(sender, receiver, key, isComplete ? token.commit() : 0);
@@ -421,30 +486,13 @@ public final class Guarantees {
         return !locked.contains(key) && !outlived.contains(key);
     }
 
-    private boolean isOvertaken(DocumentKey key) {
-        return overtaken.stream().anyMatch(query -> query.collection().equals(key.collection()));
-    }
-
     /**
-     * Returns whether causal order is guaranteed: the peer must have each event of this document on which its visible
-     * changes depend.
+     * Returns whether causal order is guaranteed unless a gap is open: the peer must have each event of this document on
+     * which its visible changes depend.
      */
     boolean isInOrder(int peer, DocumentKey key) {
         return isUnhindered(key)
-                && isIn(always.get(peer), key)
-                && !isOvertaken(key)
-                && always.get(peer).stream().anyMatch(query -> query.covers(key) && isHeldToOrder(peer, query))
-                && (population.isShrinking() ? isPassedOn(key) : isWantedByAll(key));
-    }
-
-    /** Whether every peer that subscribes to the document receives all its versions, and so can forward them. */
-    private boolean isPassedOn(DocumentKey key) {
-        return always.stream()
-                .allMatch(queries -> queries.stream().noneMatch(query -> query.covers(key)) || isIn(queries, key));
-    }
-
-    private boolean isWantedByAll(DocumentKey key) {
-        return wantedByAll.computeIfAbsent(key, wanted -> always.stream().allMatch(queries -> isIn(queries, wanted)));
+                && subscribed(peer).stream().anyMatch(query -> bringsAllOf(query, key) && isHeldToOrder(peer, query));
     }
 
     /**
@@ -457,9 +505,7 @@ public final class Guarantees {
         DocumentKey key = record.key();
         return population.isShrinking()
                 && isUnhindered(key)
-                && always.get(peer).stream().anyMatch(query -> query.selects(record) && isComplete.test(peer, query))
-                && isPassedOn(key)
-                && !isOvertaken(key)
+                && always.get(peer).stream().anyMatch(query -> query.selects(record) && isHeldToOrder(peer, query))
                 && isKnownToSender(peer, record);
     }
 
@@ -503,10 +549,15 @@ public final class Guarantees {
 
     private boolean isIn(SortedSet<SimulatedQuery> queries, DocumentKey key) {
         for (SimulatedQuery query : queries) {
-            if (query.covers(key) && (query.form() != SimulatedQuery.Form.FIELD || !untraced.contains(key))) {
+            if (bringsAllOf(query, key)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Whether the query selects every version of the document. */
+    private boolean bringsAllOf(SimulatedQuery query, DocumentKey key) {
+        return query.covers(key) && (query.form() != SimulatedQuery.Form.FIELD || !untraced.contains(key));
     }
 }

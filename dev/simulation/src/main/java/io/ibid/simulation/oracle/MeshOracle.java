@@ -19,7 +19,7 @@ import io.ibid.simulation.population.SimulatedQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
@@ -42,6 +42,15 @@ public final class MeshOracle {
     private final Conditions conditions;
     private final Oracle oracle;
     private final List<SimulatedPeer> peers;
+
+    /** The commits that have ended a peer's first backfills, one for each history that a restore has begun. */
+    private final List<FirstBackfillEnd> firstBackfillEnds = new ArrayList<>();
+
+    private record FirstBackfillEnd(int peer, long commit, OptionalInt chain) {
+        boolean isInHistoryOf(Published state) {
+            return commit <= state.commitId() && state.chainTail(commit).equals(chain);
+        }
+    }
 
     public MeshOracle(Conditions conditions, Oracle oracle, List<SimulatedPeer> peers) {
         this.conditions = conditions;
@@ -83,20 +92,26 @@ public final class MeshOracle {
     public void started(int peer, Published state) {
         oracle.opened(peer, state.storeId());
         oracle.stores().forEach(sender -> backfilled(peer, state, sender));
+        if (firstBackfillEnds.stream().anyMatch(end -> end.peer == peer && end.isInHistoryOf(state))) {
+            oracle.guarantees().settled(peer);
+        }
     }
 
-    /** Records the subscriptions for which the peer has a complete or partial backfill from the sender. */
-    public void backfilled(int peer, Published state, StoreId sender) {
+    /** Records what the sender's unit has completed, which is the newest commit of this state. */
+    public void applied(int peer, Published state, StoreId sender) {
+        boolean wasSettled = oracle.guarantees().isSettled(peer);
+        backfilled(peer, state, sender);
+        if (!wasSettled && oracle.guarantees().isSettled(peer)) {
+            firstBackfillEnds.add(new FirstBackfillEnd(peer, state.commitId(), state.chainTail(state.commitId())));
+        }
+    }
+
+    /** Records the subscriptions for which the peer has a complete backfill from the sender. */
+    private void backfilled(int peer, Published state, StoreId sender) {
         Token stored = state.token(sender);
         if (stored != null && conditions.changesSubscriptions()) {
             ResumeToken token = ResumeToken.decode(stored.bytes());
-            ResumeToken.Partial partial = token.partial();
-            oracle.guarantees()
-                    .backfilled(
-                            peer,
-                            sender,
-                            oracle.guarantees().queriesAmong(peer, token.complete()),
-                            partial == null ? Set.of() : oracle.guarantees().queriesAmong(peer, partial.queries()));
+            oracle.guarantees().backfilled(peer, sender, oracle.guarantees().queriesAmong(peer, token.complete()));
         }
     }
 

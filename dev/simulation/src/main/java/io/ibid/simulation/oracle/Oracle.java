@@ -98,6 +98,7 @@ public final class Oracle {
         this.guarantees = guarantees;
         this.evictedWrites = new EvictedWrites(guarantees, destroyedWrites, shares);
         this.watchedOneIn = watchedOneIn;
+        guarantees.whenSubscriptionsChange(this::openGapsOutsideSubscriptions);
     }
 
     private boolean isWatched(DocumentKey key) {
@@ -318,7 +319,7 @@ public final class Oracle {
         Published state = commit.after();
         PeerView shown = shown(peer);
         guarantees.restrictions().reached(peer, commit.id());
-        shown.noteChain(state);
+        shown.noteCommit(state);
         List<Written> fresh = new ArrayList<>();
         for (Touch touch : commit.touched()) {
             if (!isWatched(touch.key())) {
@@ -326,7 +327,7 @@ public final class Oracle {
             }
             Record record = state.record(touch.key());
             VersionVector vv = record == null ? VersionVector.EMPTY : record.vv();
-            if (touch.evicted() || shown.evicted.containsKey(touch.key()) || guarantees.mayHide(peer, touch.key())) {
+            if (touch.evicted() || shown.evicted.containsKey(touch.key())) {
                 loseUnlessKept(shown, touch.key(), shown.latest(touch.key()), vv);
             }
             shown.note(touch.key(), commit.id(), PeerView.Version.of(record));
@@ -340,15 +341,14 @@ public final class Oracle {
             }
         }
         StoreId origin = commit.origin();
-        if (origin != null) {
-            inheritGaps(peer, state, origin);
-        }
+        Predicate<DocumentKey> isExcused =
+                origin == null ? outsideSubscriptions(peer) : inheritGaps(peer, state, origin);
         inheritGapsOfEndedBackfills(peer, state);
         for (Touch touch : commit.touched()) {
             if (isWatched(touch.key())) {
                 closeGapIfBack(shown, touch.key(), commit.id());
                 if (!touch.evicted()) {
-                    boolean isFree = !guarantees.restrictions().appliesNow(touch.key());
+                    boolean isFree = !isExcused.test(touch.key());
                     shares.count("I2", isFree && isInOrder(peer, touch.key(), state.record(touch.key())));
                     shares.count("I3", isFree && isInOrder(peer, touch.key(), null));
                 }
@@ -371,27 +371,51 @@ public final class Oracle {
 
     /**
      * Passes a sender's gaps on to the receiver of a unit. A unit lacks the documents that its sender lacked when it
-     * cut the unit, those that a scope or a login has withheld, and those of a first backfill of another priority. If
-     * the sender's store was replaced, any gap of the run may have been passed on.
+     * cut the unit, those that a scope or a login has withheld, and those of subscriptions whose first backfill it has
+     * overtaken. If the sender's store was replaced, any gap of the run may have been passed on.
+     *
+     * @return the documents that the unit was allowed to omit
      */
-    private void inheritGaps(int peer, Published state, StoreId sender) {
+    private Predicate<DocumentKey> inheritGaps(int peer, Published state, StoreId sender) {
         PeerView shown = shown(peer);
         Token stored = state.token(sender);
         ResumeToken token = stored == null ? null : ResumeToken.decode(stored.bytes());
         Integer owner = token == null || token.commit() == 0 ? peerByStore.get(sender) : ownerOf(sender, token);
-        inheritGaps(shown, owner == null ? everLost : shown(owner).gaps.openSince(position(state, sender)));
-        for (SimulatedQuery query : guarantees.inFirstBackfill(peer, sender)) {
-            openGaps(shown, key -> maySelect(query, key));
+        if (owner != null) {
+            openGapsOutsideSubscriptions(owner);
         }
+        Collection<DocumentKey> lacking =
+                owner == null ? everLost : shown(owner).gaps.openSince(position(state, sender));
+        inheritGaps(shown, lacking);
+        SortedSet<SimulatedQuery> ordered = guarantees.orderedBy(peer, sender, token);
+        Predicate<DocumentKey> isOvertaken = key -> guarantees.isLeftOut(peer, key, ordered);
+        openGaps(shown, isOvertaken);
         noteAwaited(peer, sender, token == null ? null : token.partial());
         Restrictions restrictions = guarantees.restrictions();
+        Predicate<DocumentKey> mayBeWithheld = key -> !restrictions.isEmpty()
+                && (owner == null || token == null
+                        ? restrictions.hasApplied(key)
+                        : guarantees.mayBeWithheld(owner, peer, key, token));
         if (!restrictions.isEmpty()) {
-            openGaps(
-                    shown,
-                    key -> owner == null || token == null
-                            ? restrictions.hasApplied(key)
-                            : guarantees.mayBeWithheld(owner, peer, key, token));
+            openGaps(shown, mayBeWithheld);
         }
+        return isOvertaken.or(mayBeWithheld).or(lacking::contains);
+    }
+
+    /** A folder may hold units that were durable but never published, so that their gaps are not recorded yet. */
+    private void inheritGapsOfUnpublishedUnits(int peer, Published state) {
+        state.tokens().keySet().forEach(sender -> inheritGaps(peer, state, sender));
+        openGapsOutsideSubscriptions(peer);
+    }
+
+    private Predicate<DocumentKey> outsideSubscriptions(int peer) {
+        SortedSet<SimulatedQuery> established = guarantees.established(peer);
+        return key -> guarantees.isLeftOut(peer, key, established);
+    }
+
+    /** A relay passes on changes without those of their dependencies that it does not subscribe to. */
+    private void openGapsOutsideSubscriptions(int peer) {
+        openGaps(shown(peer), outsideSubscriptions(peer));
     }
 
     /** The last unit of a progressive backfill makes no commit if its sender has withheld or evicted all the rest. */
@@ -401,6 +425,9 @@ public final class Oracle {
             if (stored != null && ResumeToken.decode(stored.bytes()).partial() == null) {
                 inheritGaps(peer, state, sender);
             }
+        }
+        if (shown(peer).awaited.isEmpty()) {
+            guarantees.hasNoPartialToken(peer);
         }
     }
 
@@ -414,6 +441,7 @@ public final class Oracle {
             shown.awaited.remove(sender);
             return;
         }
+        guarantees.showsInPart(peer);
         Set<SimulatedQuery> queries = guarantees.queriesAmong(peer, backfill.queries());
         TreeMap<DocumentKey, VersionVector> awaited = new TreeMap<>(shown.need);
         awaited.keySet().removeIf(key -> queries.stream().noneMatch(query -> maySelect(query, key)));
@@ -501,7 +529,10 @@ public final class Oracle {
     public void reopened(int peer, Published state) {
         PeerView shown = shown(peer);
         for (DocumentKey key : shown.history.keySet()) {
-            if (guarantees.mayHide(peer, key)) {
+            // Only a commit that no reader has seen can have hidden it.
+            if (state.commitId() > shown.lastCommit
+                    && !shown.latest(key).isAtMost(vv(state, key))
+                    && guarantees.mayHaveHidden(peer, key, state)) {
                 shown.evicted.merge(key, shown.latest(key), VersionVector::join);
             }
         }
@@ -532,7 +563,7 @@ public final class Oracle {
             guarantees.versionLost();
             shown.mayLack.clear();
         }
-        state.tokens().keySet().forEach(sender -> inheritGaps(peer, state, sender));
+        inheritGapsOfUnpublishedUnits(peer, state);
         shown.gaps.openSince(state.commitId()).forEach(key -> closeGapIfBack(shown, key, state.commitId()));
         for (Written transaction : List.copyOf(written)) {
             if (transaction.origin() == peer
@@ -558,8 +589,9 @@ public final class Oracle {
             // A salvage drops the resume tokens, so the oracle cannot tell which senders supplied the units that no
             // reader has seen.
             truth.keySet().stream()
-                    .filter(key ->
-                            everLost.contains(key) || guarantees.restrictions().hasApplied(key))
+                    .filter(key -> everLost.contains(key)
+                            || guarantees.restrictions().hasApplied(key)
+                            || guarantees.mayBeOvertaken(peer))
                     .filter(key -> state.commitId() > 0)
                     .forEach(shown.mayLack::add);
         }
@@ -644,8 +676,7 @@ public final class Oracle {
         }
         loseUnshownCopies(peer, state);
         inheritGaps(shown(peer), everLost);
-        // The backup may hold units that were durable but never published, so their gaps are not recorded yet.
-        state.tokens().keySet().forEach(sender -> inheritGaps(peer, state, sender));
+        inheritGapsOfUnpublishedUnits(peer, state);
         for (Written transaction : written) {
             if (transaction.origin() == peer && !shown(peer).seen.get(transaction.id())) {
                 rolledBack.set(transaction.id());
@@ -690,7 +721,7 @@ public final class Oracle {
     private List<Written> seeAll(int peer, Published state) {
         PeerView shown = shown(peer);
         guarantees.restrictions().opened(peer, state.commitId());
-        shown.noteChain(state);
+        shown.noteCommit(state);
         shown.history
                 .values()
                 .forEach(versions -> versions.tailMap(state.commitId(), false).clear());
@@ -790,7 +821,7 @@ public final class Oracle {
     // ---- convergence
 
     /** See {@link EvictedWrites#requireKept}. */
-    void evictionsLostNothing(int device, Published state, boolean hasServer) {
+    public void evictionsLostNothing(int device, Published state, boolean hasServer) {
         evictedWrites.requireKept(device, state, hasServer, key -> byDocument.getOrDefault(key, List.of()));
     }
 
@@ -798,7 +829,7 @@ public final class Oracle {
      * Checks I4 between two neighbours: the receiver must have the sender's version, or a later one, of each document
      * that it is guaranteed.
      */
-    void requireCaughtUp(int sender, Published has, int receiver, Published gets) {
+    public void requireCaughtUp(int sender, Published has, int receiver, Published gets) {
         try (ChangeScan scan = has.changes(null, 0, null)) {
             for (ChangeEntry entry = scan.next(); entry != null; entry = scan.next()) {
                 Record record = has.record(entry.key());

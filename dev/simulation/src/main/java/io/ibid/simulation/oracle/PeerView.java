@@ -38,6 +38,9 @@ final class PeerView {
     /** By sender: the events on which the visible part of its progressive backfill depends, and which it covers. */
     final TreeMap<StoreId, TreeMap<DocumentKey, VersionVector>> awaited = new TreeMap<>();
 
+    /** The newest commit that readers have seen. */
+    long lastCommit;
+
     /** The peer's last transaction, until it is known that the store has accepted it. */
     @Nullable
     Decision lastDecided;
@@ -62,7 +65,8 @@ final class PeerView {
         chains = new TreeMap<>();
     }
 
-    void noteChain(Published state) {
+    void noteCommit(Published state) {
+        lastCommit = state.commitId();
         if (chains != null) {
             chains.put(state.commitId(), state.chainTail(state.commitId()));
         }

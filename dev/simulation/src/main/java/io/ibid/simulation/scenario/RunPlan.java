@@ -1,5 +1,6 @@
 package io.ibid.simulation.scenario;
 
+import io.ibid.core.env.LinkProfile;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.sync.wire.Limits;
@@ -290,6 +291,13 @@ public record RunPlan(
     public long overtimeMs() {
         long requestsPerLane = traffic.documents() / SyncThreshold.HELD_CANDIDATES.value();
         return OVERTIME_MS + Limits.LANES * requestsPerLane * HELD_REQUEST_MS;
+    }
+
+    /** Returns how long an empty unit may wait: a peer with many sessions sends it with the next keepalive of the link. */
+    public long heartbeatMs() {
+        LinkProfile slowest = hasRadios() ? LinkProfile.BLUETOOTH_LE : LinkProfile.LAN;
+        long keepaliveMs = SyncThreshold.KEEPALIVE_INTERVAL_MS.range().production() * slowest.keepalivePercent() / 100;
+        return 2 * keepaliveMs + idleTimeoutMs();
     }
 
     public MeshOracle.Conditions conditions() {

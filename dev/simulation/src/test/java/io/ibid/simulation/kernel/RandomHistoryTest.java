@@ -32,7 +32,8 @@ class RandomHistoryTest {
         history.settle();
 
         assertThat(history.violations).isEmpty();
-        assertThat(history.events.get(2).dot.actor()).isNotEqualTo(history.events.get(1).dot.actor());
+        assertThat(history.events.get(2).dot.actor())
+                .isNotEqualTo(history.events.get(1).dot.actor());
     }
 
     @Test

@@ -1,0 +1,66 @@
+package io.ibid.simulation;
+
+import io.ibid.simulation.network.VirtualTime;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/** Runs the calm phase until the peers are idle, so that the oracles do not look too early. Every wait is bounded. */
+final class Quiescence {
+    /** The time without progress after which the peers count as idle. */
+    static final long QUIET_US = 5_000_000;
+
+    private static final long STAGING_POLL_US = 100_000;
+    private static final long NEVER = Long.MIN_VALUE;
+
+    private final VirtualTime time;
+    private final BooleanSupplier isAnythingStaged;
+    private final LongSupplier lastBuildStepUs;
+    private long lastCommitUs;
+    private long lastPeerInfoUs = NEVER;
+
+    /** @param lastBuildStepUs when a peer last built tables. A unit of any size makes one commit, so only that shows its progress */
+    Quiescence(VirtualTime time, BooleanSupplier isAnythingStaged, LongSupplier lastBuildStepUs) {
+        this.time = time;
+        this.isAnythingStaged = isAnythingStaged;
+        this.lastBuildStepUs = lastBuildStepUs;
+    }
+
+    void onCommit() {
+        lastCommitUs = time.nowUs();
+    }
+
+    /** A device commits its peer info on a timer, however long it has been calm. */
+    void onPeerInfo() {
+        lastPeerInfoUs = time.nowUs();
+    }
+
+    /**
+     * Runs while the peers make progress, such as passing on a repair of anti-entropy.
+     *
+     * @param heartbeatUs how long the empty unit may wait, after which a neighbour acknowledges a peer info
+     */
+    void await(long overtimeUs, long heartbeatUs) {
+        long deadlineUs = time.nowUs() + overtimeUs;
+        while ((time.nowUs() < deadlineUs && isActive())
+                || time.nowUs() < Math.min(lastPeerInfoUs, deadlineUs) + heartbeatUs) {
+            time.runUntil(time.nowUs() + QUIET_US);
+        }
+        finishUnitsInFlight();
+    }
+
+    private boolean isActive() {
+        return isAnythingStaged.getAsBoolean()
+                || time.nowUs() - Math.max(lastCommitUs, lastBuildStepUs.getAsLong()) < QUIET_US;
+    }
+
+    /**
+     * Each round of anti-entropy offers the refused changes again, so the deadline may fall into such a unit. Bytes
+     * that stay staged outlast this wait.
+     */
+    private void finishUnitsInFlight() {
+        long deadlineUs = time.nowUs() + QUIET_US;
+        while (time.nowUs() < deadlineUs && isAnythingStaged.getAsBoolean()) {
+            time.runUntil(time.nowUs() + STAGING_POLL_US);
+        }
+    }
+}

@@ -1,0 +1,445 @@
+package io.ibid.simulation;
+
+import static io.ibid.simulation.OracleLab.ANSWERS;
+import static io.ibid.simulation.OracleLab.BOTH;
+import static io.ibid.simulation.OracleLab.QUESTIONS;
+import static io.ibid.simulation.OracleLab.assertViolates;
+import static io.ibid.simulation.OracleLab.local;
+import static io.ibid.simulation.OracleLab.question;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.attachment.store.Blob;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.AttachmentToken;
+import io.ibid.core.sync.subscription.Priority;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.Disk;
+import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.population.Rights;
+import io.ibid.simulation.population.SimulatedQuery;
+import io.ibid.simulation.population.User;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * One test for each exemption that docs/internals/verification.md lists. Each plants a fault where the exemption applies,
+ * which the oracle must accept, and then just outside it, where the invariant must fail.
+ */
+class ExemptionTest {
+    private static final String FIRST = "t0-1";
+    private static final String SECOND = "t0-2";
+    private static final SimulatedQuery OPEN = new SimulatedQuery("questions", 0, SimulatedQuery.Form.MUTABLE);
+    private static final User ANN = new User("ann", Rights.NORTH);
+    private static final User BEN = new User("ben", Rights.NORTH);
+
+    private OracleLab run;
+    private SimulatedPeer server;
+    private SimulatedPeer device;
+
+    /** Starts a server and a device, in a network of so many peers that all subscribe to everything. */
+    private void connect(int peers) {
+        connect(new OracleLab(false, Collections.nCopies(peers, BOTH)), BOTH);
+    }
+
+    private void connect(OracleLab lab, List<SimulatedQuery> ofDevice) {
+        run = lab;
+        server = run.add(List.of());
+        device = run.add(ofDevice);
+    }
+
+    private void connectByKind() {
+        connect(new OracleLab(true, List.of(BOTH, List.of(OPEN, ANSWERS))), List.of(OPEN, ANSWERS));
+    }
+
+    private void setKind(SimulatedPeer peer, String id, int kind) {
+        run.write(peer, t -> Lab.insert(t, "questions", id, SimulatedQuery.KIND_FIELD, kind));
+    }
+
+    // ---- causal order
+
+    @Test
+    void an_eviction_exempts_the_document_until_it_is_back() {
+        connect(2);
+        run.ask(server, FIRST);
+        run.deafen(device, QUESTIONS);
+        run.evict(device, FIRST);
+        run.answer(server, device);
+        run.requireTokensHold(device);
+
+        run.listen(device, QUESTIONS);
+        run.deafen(device, QUESTIONS);
+        run.ask(server, FIRST);
+        assertViolates("I9", () -> run.requireTokensHold(device));
+        assertViolates("I2", () -> run.answer(server, device));
+    }
+
+    @Test
+    void a_senders_gap_exempts_only_that_document_at_the_receiver() {
+        connect(3);
+        run.ask(server, FIRST);
+        run.evict(server, FIRST);
+        run.deafen(device, QUESTIONS);
+        run.evict(device, FIRST);
+        SimulatedPeer behind = run.add(BOTH);
+        run.answer(device, behind);
+
+        run.deafen(behind, QUESTIONS);
+        run.ask(device, SECOND);
+        assertViolates("I2", () -> run.answer(device, behind));
+    }
+
+    @Test
+    void a_relay_exempts_the_peers_behind_it_only_from_what_it_does_not_subscribe_to() {
+        SimulatedQuery north = new SimulatedQuery("questions", 1, SimulatedQuery.Form.ID_PREFIX);
+        connect(new OracleLab(false, List.of(BOTH, List.of(north, ANSWERS), BOTH)), List.of(north, ANSWERS));
+        SimulatedPeer behind = run.add(BOTH);
+        run.ask(server, FIRST);
+        run.answer(server, behind);
+
+        run.deafen(behind, QUESTIONS);
+        run.ask(server, "t1-1");
+        assertViolates("I2", () -> run.answer(server, behind));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_later_subscription_is_exempt_until_it_is_complete(boolean isTree) {
+        connect(new OracleLab(isTree, List.of(BOTH, List.of(ANSWERS))), List.of(ANSWERS));
+        run.ask(server, FIRST);
+        run.answer(server, device);
+        run.guarantees.added(device.number(), QUESTIONS);
+        run.answer(server, device);
+
+        run.listen(device, QUESTIONS);
+        run.deafen(device, QUESTIONS);
+        run.ask(server, SECOND);
+        assertViolates("I2", () -> run.answer(server, device));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_overtaken_backfill_is_exempt_until_it_is_complete(boolean hasPriorities) {
+        run = new OracleLab(false, List.of(BOTH, hasPriorities ? BOTH : List.of(QUESTIONS)));
+        if (hasPriorities) {
+            run.guarantees.prioritized(
+                    1, query -> query.collection().equals("answers") ? Priority.NORMAL : Priority.LOW);
+        } else {
+            run.guarantees.added(1, ANSWERS);
+        }
+        connect(run, List.of(ANSWERS));
+        run.ask(server, FIRST);
+        run.answer(server, device);
+
+        run.listen(device, QUESTIONS);
+        run.deafen(device, QUESTIONS);
+        run.ask(server, SECOND);
+        assertViolates("I2", () -> run.answer(server, device));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_further_subscription_exempts_a_restored_device_only_if_its_backup_was_incomplete(boolean wasComplete) {
+        connect(new OracleLab(false, List.of(BOTH, List.of(QUESTIONS))), List.of());
+        run.ask(device, "t0-0");
+        Disk incomplete = device.disk().copy(1);
+        run.ask(server, FIRST);
+        run.listen(device, QUESTIONS);
+        Disk backup = wasComplete ? device.disk().copy(1) : incomplete;
+        device.die(false);
+        run.ask(server, SECOND);
+        device.restore(backup, true);
+        run.guarantees.restored(device.number());
+        run.start(device, List.of(ANSWERS));
+        run.guarantees.added(device.number(), ANSWERS);
+
+        if (wasComplete) {
+            assertViolates("I2", () -> run.answer(server, device));
+        } else {
+            run.answer(server, device);
+        }
+    }
+
+    /** {@link RestoredGapsTest} shows the batches that are exempt. */
+    @Test
+    void early_rows_exempt_no_device_whose_backfills_have_finished() {
+        connect(2);
+        run.guarantees.trustCompleteness((peer, query) -> false);
+        run.ask(server, FIRST);
+
+        run.deafen(device, QUESTIONS);
+        run.ask(server, SECOND);
+        assertViolates("I2", () -> run.answer(server, device));
+    }
+
+    @Test
+    void a_match_by_an_own_write_is_exempt_unlike_one_that_the_sender_knows() {
+        connectByKind();
+        Lab.process(device).restrictTo(local("questions"));
+        setKind(server, FIRST, 1);
+        setKind(device, FIRST, 0);
+        run.answer(server, device);
+        run.requireTokensHold(device);
+
+        setKind(server, SECOND, 0);
+        run.deafen(device, OPEN);
+        run.ask(server, SECOND);
+        assertViolates("I9", () -> run.requireTokensHold(device));
+        assertViolates("I2", () -> run.answer(server, device));
+    }
+
+    @Test
+    void a_restored_sender_is_exempt_only_from_the_departures_that_it_has_lost() {
+        connectByKind();
+        Lab.process(device).restrictTo(local("questions"));
+        setKind(server, FIRST, 0);
+        Disk backup = server.disk().copy(1);
+        setKind(server, SECOND, 0);
+        run.deafen(device, OPEN);
+        server.die(false);
+        server.restore(backup, true);
+        run.oracle.forgetStoresOf(server.number());
+        run.start(server, List.of());
+        run.lab.run(30_000);
+        setKind(server, SECOND, 1);
+        run.requireTokensHold(device);
+
+        setKind(server, FIRST, 1);
+        assertViolates("I9", () -> run.requireTokensHold(device));
+    }
+
+    @Test
+    void only_a_tombstone_that_may_be_purged_is_exempt() {
+        connect(2);
+        run.ask(server, FIRST);
+        run.ask(server, SECOND);
+        run.deafen(device, QUESTIONS);
+        run.write(server, t -> Lab.delete(t, "questions", FIRST));
+        run.guarantees.outlived();
+        run.answer(server, device);
+
+        run.write(server, t -> Lab.delete(t, "questions", SECOND));
+        assertViolates("I2", () -> run.answer(server, device));
+    }
+
+    // ---- sync scopes
+
+    @Test
+    void a_scope_exempts_the_order_only_of_its_own_sender() {
+        connect(2);
+        run.restrict(device, local("questions"));
+        run.ask(device, FIRST);
+        run.answer(device, server);
+
+        run.deafen(device, QUESTIONS);
+        run.ask(server, SECOND);
+        assertViolates("I2", () -> run.answer(server, device));
+    }
+
+    @Test
+    void a_scope_exempts_a_neighbour_from_catching_up_while_it_applies() {
+        connect(2);
+        run.restrict(server, local("questions"));
+        run.ask(server, FIRST);
+        run.requireCaughtUp(server, device);
+        run.requireTokensHold(device);
+
+        run.guarantees.restricted(server.number(), local());
+        assertViolates("I4", () -> run.requireCaughtUp(server, device));
+    }
+
+    // ---- evictions, damage and logins
+
+    @Test
+    void an_unselected_copy_exempts_only_the_versions_that_it_includes() {
+        connectByKind();
+        setKind(server, FIRST, 0);
+        run.disconnect(device);
+        setKind(device, FIRST, 1);
+        run.evict(device, FIRST);
+        run.requireCaughtUp(server, device);
+
+        run.ask(server, FIRST);
+        assertViolates("I4", () -> run.requireCaughtUp(server, device));
+    }
+
+    @Test
+    void only_an_eviction_under_a_local_scope_may_lose_a_write() {
+        connect(2);
+        Runnable check =
+                () -> run.inspect(device, state -> run.oracle.evictionsLostNothing(device.number(), state, false));
+        run.restrict(device, local("questions"));
+        run.ask(device, FIRST);
+        run.evict(device, FIRST);
+        check.run();
+
+        run.guarantees.restricted(device.number(), local());
+        run.ask(device, SECOND);
+        run.evict(device, SECOND);
+        assertViolates("I15", check);
+    }
+
+    @Test
+    void a_local_initial_document_is_exempt_unlike_one_that_may_sync() {
+        connect(2);
+        run.disconnect(device);
+        Consumer<String> insert = id -> run.write(
+                device,
+                t -> t.seed(
+                        "questions",
+                        Value.Struct.builder().put("_id", Value.of(id)).build(),
+                        Typing.FLEXIBLE,
+                        any -> id.equals(SECOND)));
+        insert.accept(FIRST);
+        run.requireCaughtUp(device, server);
+
+        insert.accept(SECOND);
+        assertViolates("I4", () -> run.requireCaughtUp(device, server));
+    }
+
+    /** Lets the device lose the first question, in a folder of which the oracle does not know that it is a backup. */
+    private void loseQuestion(Consumer<Published> excuse) {
+        Disk before = device.disk().copy(1);
+        run.ask(server, FIRST);
+        device.die(false);
+        device.restore(before, false);
+        device.takeRestored();
+        run.startUnwatched(device, BOTH);
+        run.inspect(device, excuse.andThen(state -> run.oracle.reopened(device.number(), state)));
+    }
+
+    @Test
+    void damage_exempts_only_the_documents_that_it_has_destroyed() {
+        connect(2);
+        loseQuestion(state -> run.oracle.damaged(device.number(), state, question(FIRST)::equals, false));
+
+        connect(2);
+        assertViolates(
+                "I8",
+                () -> loseQuestion(
+                        state -> run.oracle.damaged(device.number(), state, question(SECOND)::equals, false)));
+    }
+
+    /** Evicts the first question in a commit that the oracle does not see, as a login may do just before a crash. */
+    private void hideQuestion() {
+        run.ask(server, FIRST);
+        run.disconnect(device);
+        device.die(false);
+        run.startUnwatched(device, BOTH);
+        run.lab.write(device, t -> Lab.evict(t, "questions", FIRST));
+        device.die(false);
+        run.start(device, BOTH);
+    }
+
+    @Test
+    void a_shared_device_is_exempt_only_from_what_a_login_has_hidden() {
+        connect(2);
+        List.of(ANN, BEN).forEach(user -> run.shop.loggedIn(device.number(), user));
+        hideQuestion();
+
+        connect(2);
+        List.of(ANN, BEN).forEach(user -> run.shop.loggedIn(device.number(), user));
+        assertViolates("I8", () -> loseQuestion(state -> {}));
+    }
+
+    @Test
+    void a_device_of_one_user_may_hide_a_readable_document_only_if_it_has_lost_its_users() {
+        connect(2);
+        run.shop.loggedIn(device.number(), ANN);
+        run.guarantees.usersLost(device.number());
+        hideQuestion();
+
+        connect(2);
+        run.shop.loggedIn(device.number(), ANN);
+        assertViolates("I8", this::hideQuestion);
+    }
+
+    @Test
+    void a_forbidden_document_may_be_visible_only_until_the_login_has_taken_effect() {
+        connect(2);
+        run.ask(server, "t2-1");
+        run.disconnect(device);
+        run.shop.loggedIn(device.number(), ANN);
+        device.logIn(new Grant(ANN.name(), Permissions.ALL, Value.Struct.EMPTY, false, 0, Grant.NEVER));
+        run.shop.inspect();
+
+        run.runUntil(() -> Lab.process(device).hasAppliedLogin());
+        assertViolates("I18", run.shop::inspect);
+    }
+
+    // ---- delivery in shops
+
+    private void annIsOffline() {
+        connect(2);
+        run.shop.loggedIn(device.number(), ANN);
+        run.disconnect(device);
+    }
+
+    @Test
+    void giving_up_exempts_only_the_earlier_writes() {
+        annIsOffline();
+        run.ask(device, FIRST);
+        run.shop.gaveUp(device.number(), ANN.name(), question(FIRST));
+        run.shop.requireAllDelivered();
+
+        run.ask(device, FIRST);
+        assertViolates("I16", run.shop::requireAllDelivered);
+    }
+
+    @Test
+    void a_restore_exempts_only_the_writes_that_it_has_taken_back() {
+        annIsOffline();
+        Disk empty = device.disk().copy(1);
+        run.ask(device, FIRST);
+        run.restore(device, empty, BOTH);
+        run.shop.requireAllDelivered();
+
+        run.ask(device, SECOND);
+        run.restore(device, device.disk().copy(1), BOTH);
+        assertViolates("I16", run.shop::requireAllDelivered);
+    }
+
+    @Test
+    void a_scope_exempts_no_write_after_its_end() {
+        annIsOffline();
+        run.restrict(device, local("questions"));
+        run.ask(device, FIRST);
+        run.restrict(device, local());
+        run.shop.requireAllDelivered();
+
+        run.ask(device, SECOND);
+        assertViolates("I16", run.shop::requireAllDelivered);
+    }
+
+    @Test
+    void a_deleted_document_is_exempt_only_if_it_was_forbidden() {
+        annIsOffline();
+        run.ask(device, "t2-1");
+        run.write(device, t -> Lab.delete(t, "questions", "t2-1"));
+        run.shop.requireAllDelivered();
+
+        run.ask(device, FIRST);
+        run.write(device, t -> Lab.delete(t, "questions", FIRST));
+        assertViolates("I16", run.shop::requireAllDelivered);
+    }
+
+    @Test
+    void a_restored_server_may_lack_only_the_attachments_from_before_its_restore() {
+        connect(2);
+        Blob missing = AttachmentLab.elsewhere(AttachmentLab.bytes(100));
+        Value token = AttachmentToken.of(missing.id(), missing.length(), Value.Struct.EMPTY);
+        run.write(device, t -> Lab.insert(t, "questions", FIRST, "photo", token));
+        run.shop.restored(server.number());
+        run.shop.requireAllDelivered();
+
+        run.write(device, t -> Lab.insert(t, "questions", SECOND, "photo", token));
+        assertThat(Lab.knows(server, "questions", SECOND)).isTrue();
+        assertViolates("I16", run.shop::requireAllDelivered);
+    }
+}
