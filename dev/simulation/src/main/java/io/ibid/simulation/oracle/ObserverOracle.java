@@ -10,7 +10,6 @@ import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.read.Published;
-import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.VirtualTime;
@@ -86,7 +85,7 @@ public final class ObserverOracle {
 
     private List<String> rows(Published state) {
         try (Result result = select.statement()
-                .execute(state.source(ReadSettings.SHOWN), Value.Struct.EMPTY, Limits.of(0, MEMORY_BYTES))) {
+                .execute(state.source(database.settings().reading()), Value.Struct.EMPTY, Limits.of(0, MEMORY_BYTES))) {
             return texts(result.rest());
         }
     }
