@@ -52,8 +52,7 @@ public final class DittoFactory {
      * key already, so an app can call this before every {@link #create}. A crash leaves the database whole, under
      * either the old key or the new one.
      *
-     * <p>A rotation rewrites one small file. The first encryption blocks while it copies the database, and needs free
-     * space for that copy.
+     * <p>The call blocks while it copies the database, and needs free space for that copy.
      *
      * @param config has the present key, or none if the database is not encrypted
      * @throws DittoException as {@link #create}

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import io.ibid.DittoException.EncryptionExceptionReason;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.encryption.JcaProvider;
@@ -214,6 +215,20 @@ final class EncryptionTest {
         assertThat(folder().resolve("ditto_auth/device_key")).hasBinaryContent(deviceKey);
         assertThat(foreign).hasContent("not ours");
         assertWhole(0);
+    }
+
+    @Test
+    void the_old_key_with_an_old_key_file_does_not_open_a_rotated_folder() throws IOException {
+        create(1);
+        byte[] oldKeyFile = Files.readAllBytes(folder().resolve("ibid_encryption"));
+        Files.createDirectory(folder().resolve("ibid_damaged-1"));
+        DittoFactory.changeEncryptionKey(config(folder(), 1), key(2));
+        assertWhole(2);
+
+        for (String name : List.of("ibid_encryption", "ibid_encryption.copy")) {
+            Files.write(folder().resolve(name), oldKeyFile);
+        }
+        assertThatThrownBy(() -> open(1).close()).isInstanceOf(DittoException.class);
     }
 
     @ParameterizedTest

@@ -69,7 +69,8 @@ public final class ConvertCommand implements Callable<Integer> {
 
     @Option(
             names = "--reencrypt",
-            description = "Rewrite the data even if it has the new key already, as after an app's rotation.")
+            hidden = true,
+            description = "Rewrite the data even if it has the new key already.")
     private boolean reencrypts;
 
     @Option(names = "--decrypt", description = "Remove the encryption.")
@@ -127,7 +128,7 @@ public final class ConvertCommand implements Callable<Integer> {
         if (newKey != null) {
             report(
                     id,
-                    reencrypts ? KeyChange.reencrypt(options, newKey) : KeyChange.encryptOrReencrypt(options, newKey));
+                    reencrypts ? KeyChange.reencrypt(options, newKey) : KeyChange.encrypt(options, newKey));
             return;
         }
         if (decrypts) {

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
-/** The user's key. In a folder it only wraps the data key, so a rotation rewrites one small file. Immutable. */
+/** The user's key. In a folder it only wraps the data key. Immutable. */
 public final class EncryptionKey {
     public static final int BYTES = 32;
 

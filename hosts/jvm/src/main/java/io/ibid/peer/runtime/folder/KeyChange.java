@@ -20,9 +20,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encrypts or decrypts a closed folder, or rotates its key. A rotation replaces the {@link DataKeyFile}; everything
- * else copies the folder's content in a {@link FolderUpdate}. Both are atomic, and every operation can be repeated with
- * the same arguments after a crash.
+ * Encrypts or decrypts a closed folder, or rotates its key. Each copies the folder's content in a
+ * {@link FolderUpdate}, so the old key and an old copy of the folder reveal no later data. Each is atomic, and can be
+ * repeated with the same arguments after a crash.
  */
 public final class KeyChange {
     public enum Outcome {
@@ -57,26 +57,12 @@ public final class KeyChange {
         return locked(options, key, change -> change.encryptOrRotate(key));
     }
 
-    /**
-     * Works like {@link #encrypt}, but always with a new data key, which the old key and an old copy of the folder do
-     * not reveal.
-     */
+    /** Works like {@link #encrypt}, but draws a new data key even if the folder has this key already. */
     public static Outcome reencrypt(DatabaseOptions options, EncryptionKey key) {
         return locked(options, key, change -> {
             boolean hasKey = DataKeyFile.fits(change.folder, key);
             change.rewrite(DataKeyFile.open(change.folder, hasKey ? key : options.encryptionKey()), key);
             return Outcome.REENCRYPTED;
-        });
-    }
-
-    /** Works like {@link #encrypt}, but a rotation rewrites the data with a new data key, as {@link #reencrypt} does. */
-    public static Outcome encryptOrReencrypt(DatabaseOptions options, EncryptionKey key) {
-        return locked(options, key, change -> {
-            if (!FormatMarker.isEncrypted(change.folder) || DataKeyFile.fits(change.folder, key)) {
-                return change.encryptOrRotate(key);
-            }
-            change.rewrite(DatabaseDirectory.cipherOf(options), key);
-            return Outcome.ROTATED;
         });
     }
 
@@ -130,23 +116,29 @@ public final class KeyChange {
             return Outcome.UNCHANGED;
         }
         DataCipher cipher = DatabaseDirectory.cipherOf(options);
-        // A replica that was set aside shares the data key, so the old key must not open it either.
-        for (Path setAside : entries(ReplicaFolder.SET_ASIDE + "*")) {
-            Path replica = setAside.resolve(options.databaseId());
-            if (FormatMarker.isEncrypted(replica)) {
-                DataKeyFile.write(replica, key, cipher);
-            }
+        // An app cannot ask its user to delete the earlier copies. They keep the former data key, under the new key.
+        for (Path copy : earlierCopies()) {
+            Path replica = copy.resolve(options.databaseId());
+            DataKeyFile.write(FormatMarker.isEncrypted(replica) ? replica : copy, key, cipher);
         }
-        DataKeyFile.write(folder, key, cipher);
+        copyData(cipher, key);
         return Outcome.ROTATED;
     }
 
+    private List<Path> earlierCopies() throws IOException {
+        return entries("{" + Salvage.KEPT_PREFIX + "," + ReplicaFolder.SET_ASIDE + "}*");
+    }
+
     private void rewrite(DataCipher from, @Nullable EncryptionKey key) throws IOException {
-        List<Path> copies = entries("{" + Salvage.KEPT_PREFIX + "," + ReplicaFolder.SET_ASIDE + "}*");
+        List<Path> copies = earlierCopies();
         if (!copies.isEmpty()) {
             throw new IOException(copies.getFirst() + " holds an earlier copy of the data, which would stay as it is;"
                     + " delete it or move it away");
         }
+        copyData(from, key);
+    }
+
+    private void copyData(DataCipher from, @Nullable EncryptionKey key) throws IOException {
         entries("{ditto_replication," + Salvage.WORK + "}").forEach(FileTree::delete);
         DataCipher to = key == null ? DataCipher.NONE : DataCipher.random(JcaProvider.INSTANCE);
         try (FolderUpdate update = new FolderUpdate(folder)) {

@@ -60,7 +60,7 @@ class VirusScannerTest {
         writeAndExpect(options.encryptedWith(key(2)), 2);
         DatabaseDeletion.delete(folder, "t");
         assertThat(folder).doesNotExist();
-        assertThat(refusals).contains("replace " + folder.resolve("ibid_encryption.copy"));
+        assertThat(refusals).contains("replace " + folder.resolve("ibid_format"));
     }
 
     @ParameterizedTest
