@@ -85,7 +85,7 @@ final class ConditionFilter implements RowFilter {
     }
 
     private Scope newScope() {
-        return new Scope(layout, parameters, new FilterLimits(extraSteps), caches);
+        return new Scope(layout, parameters, FilterLimits.ofOneDocument(extraSteps), caches);
     }
 
     /** Returns whether the condition is TRUE for every row. */

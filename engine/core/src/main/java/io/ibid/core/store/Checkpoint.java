@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Checkpoint {
     /** A location marker that matches no folder. */
-    private static final String RESTORED = "restored";
+    static final String RESTORED = "restored";
 
     @FunctionalInterface
     public interface EntryVisitor<E extends Exception> {

@@ -1,5 +1,6 @@
 package io.ibid.core.store;
 
+import io.ibid.core.store.image.CopyHold;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Randomness;
@@ -50,7 +51,7 @@ record Opening(Names names, Image image, long lease, boolean hasNewMarker) {
             create(batch, identity, randomness);
         } else {
             Parts.recover(storage);
-            writesMarker = claim(storage, batch, identity, randomness);
+            writesMarker = claim(storage, batch, identity, clock, randomness);
             listDoubts(storage, batch, clock);
         }
         if (writesMarker) {
@@ -174,7 +175,7 @@ record Opening(Names names, Image image, long lease, boolean hasNewMarker) {
      * Checks the stored identity, and replaces it if the store is a copy. Returns whether the store needs a new
      * location marker at once.
      */
-    private static boolean claim(Storage storage, Batch batch, StoreIdentity identity, Randomness randomness) {
+    private static boolean claim(Storage storage, Batch batch, StoreIdentity identity, Clock clock, Randomness randomness) {
         try (Snapshot snapshot = storage.snapshot()) {
             Metadata.Identity found = Metadata.identity(snapshot);
             if (!found.databaseId().equals(identity.databaseId())) {
@@ -191,6 +192,9 @@ record Opening(Names names, Image image, long lease, boolean hasNewMarker) {
                         "The store of database {} was restored or copied. It continues under a new store id, and remote peers will"
                                 + " offer it all their documents again",
                         identity.databaseId());
+            }
+            if (hasMoved && !Checkpoint.RESTORED.equals(place)) { // a restore begins its own hold
+                CopyHold.begin(snapshot, batch, clock.wallMs());
             }
             // Remote peers may have seen the commits that are in doubt.
             boolean isAnother = hasMoved

@@ -3,6 +3,11 @@ package io.ibid.core.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.query.data.Typing;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
@@ -112,6 +117,42 @@ class LongWorkTest {
         IntStream.range(0, 20).forEach(i -> update.append(", f").append(i).append(" = :a"));
         assertThatThrownBy(() -> run(update + " WHERE _id = 1", Value.of("a".repeat(1 << 20)), Long.MAX_VALUE))
                 .hasMessageContaining("its size is at least");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UPDATE c SET m.n = 1", "INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 1}) ON ID CONFLICT DO UPDATE"})
+    void the_document_that_a_write_decodes_counts_as_memory(String write) {
+        run("INSERT INTO c DOCUMENTS ({'_id': 1, 'a': :a})", numbers(100_000), Long.MAX_VALUE);
+        String statement = write + (write.startsWith("UPDATE") ? " WHERE _id = 1" : "") + " RETURNING _id";
+        assertThatThrownBy(() -> select(statement, 1 << 20)).hasMessageContaining("needs more memory");
+        select(statement, 16 << 20);
+        select("DELETE FROM c WHERE _id = 1 RETURNING _id", 1 << 20);
+    }
+
+    private boolean subscriptionMatches(String condition, Value field) {
+        run("INSERT INTO c DOCUMENTS ({'_id': 1, 'a': :a}) ON ID CONFLICT DO UPDATE", field, Long.MAX_VALUE);
+        SubscriptionQuery query =
+                SubscriptionQuery.prepare("SELECT * FROM c WHERE " + condition, StatementOptions.FLEXIBLE, Value.Struct.EMPTY);
+        boolean[] matches = new boolean[1];
+        store.transact(transaction -> matches[0] =
+                query.matches(transaction.source().find("c", DocumentId.of(Value.of(1)), Typing.FLEXIBLE)));
+        return matches[0];
+    }
+
+    @Test
+    @Tag("slow")
+    void a_subscription_gives_up_a_match_that_exceeds_its_budget() {
+        String condition = "a LIKE '%" + "a_".repeat(500) + "b%'";
+        assertThat(subscriptionMatches(condition, Value.of("a".repeat(5_000) + "b"))).isTrue();
+        assertThat(subscriptionMatches(condition, Value.of("a".repeat(200_000) + "b"))).isFalse();
+    }
+
+    @Test
+    void a_subscription_reads_a_large_field_often_but_not_endlessly() {
+        Value nested = new Value.Array(List.of(numbers(100_000)));
+        String test = "array_length(a) = 1";
+        assertThat(subscriptionMatches((test + " AND ").repeat(50) + "true", nested)).isTrue();
+        assertThat(subscriptionMatches("EVERY n IN a[0] SATISFIES " + test + " END", nested)).isFalse();
     }
 
     private void select(String statement, long memoryBytes) {

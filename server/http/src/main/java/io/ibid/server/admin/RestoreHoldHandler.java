@@ -1,5 +1,6 @@
 package io.ibid.server.admin;
 
+import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.FirstArrivalTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.value.Value;
@@ -38,6 +39,14 @@ public final class RestoreHoldHandler {
         this.holds = databases.attach(database -> {
             RestoreHold hold = new RestoreHold(database.open());
             hold.findings().forEach(finding -> LOG.warn("{} {}", finding.message(), finding.ownRemedy()));
+            try {
+                hold.holdCopies();
+            } catch (IbidException unwritable) { // a full disk must not keep the server from starting
+                LOG.warn(
+                        "Until its next start, a copy of the database {} would not hold its feeds: {}",
+                        database.id(),
+                        unwritable.getMessage());
+            }
             return hold;
         });
         this.keys = keys;

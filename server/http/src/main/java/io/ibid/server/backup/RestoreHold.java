@@ -1,5 +1,6 @@
 package io.ibid.server.backup;
 
+import io.ibid.core.store.image.CopyHold;
 import io.ibid.core.env.LoginHeldException;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * the restored API keys, since the restore may have lost their revocations. The hold of <em>destinations</em> keeps
  * feeds and connectors from connecting, since the original server may still use them.
  *
- * <p>The hold is in the local state, so it outlasts a restart and a failover. Only a restore begins one, so no session
+ * <p>The hold is in the local state, so it outlasts a restart and a failover. Only a restore, or the opening of a copied folder, begins one, so no session
  * or request is in flight at its start, and an instance that has seen no hold never reads the state again. Each feature
  * may thus have an instance of its own. Thread-safe.
  */
@@ -31,7 +32,7 @@ public final class RestoreHold {
     public static final String RELEASE = "ibid hold release";
 
     private static final String ACCESS = "logins";
-    private static final String DESTINATIONS = "destinations";
+    private static final String DESTINATIONS = CopyHold.NAMESPACE;
 
     /** The entry of either namespace that has the time of the restore. */
     private static final String SINCE = "hold";
@@ -69,6 +70,13 @@ public final class RestoreHold {
         restored.replaceLocalState(DESTINATIONS, Map.of(SINCE, Value.of(now.toString())));
     }
 
+    /** Makes every later copy of a server's folder hold its feeds and connectors. */
+    public void holdCopies() {
+        if (database.options().server() && state.get(DESTINATIONS, CopyHold.ENABLED) == null) {
+            state.put(DESTINATIONS, CopyHold.ENABLED, Value.TRUE);
+        }
+    }
+
     /** Returns the time of the restore, or null if access is not held. */
     public @Nullable String accessHeldSince() {
         return since(ACCESS);
@@ -86,7 +94,11 @@ public final class RestoreHold {
         if (state.get(namespace, SINCE) instanceof Value.Text(String time)) {
             return time;
         }
-        isReleased = state.get(ACCESS, SINCE) == null && state.get(DESTINATIONS, SINCE) == null;
+        Value copiedAt = state.get(DESTINATIONS, CopyHold.SINCE_MS);
+        if (namespace.equals(DESTINATIONS) && copiedAt instanceof Value.Int(long ms)) {
+            return Instant.ofEpochMilli(ms).toString();
+        }
+        isReleased = copiedAt == null && state.get(ACCESS, SINCE) == null && state.get(DESTINATIONS, SINCE) == null;
         return null;
     }
 
@@ -121,7 +133,7 @@ public final class RestoreHold {
         if (since != null) {
             throw new IbidException(
                     ErrorCode.VALIDATION,
-                    "the database holds its feeds and connectors since its restore at " + since
+                    "the database holds its feeds and connectors since its restore or copy at " + since
                             + "; if this server replaces the original one, run " + RELEASE);
         }
     }
@@ -133,7 +145,7 @@ public final class RestoreHold {
 
     /** Returns when the release is durable. */
     public void releaseDestinations() {
-        state.remove(DESTINATIONS, SINCE);
+        state.update(new LocalState.Update().remove(DESTINATIONS, SINCE).remove(DESTINATIONS, CopyHold.SINCE_MS));
     }
 
     public List<Finding> findings() {
@@ -151,7 +163,7 @@ public final class RestoreHold {
         if (destinations != null) {
             findings.add(finding(
                     Cause.DESTINATIONS_HELD,
-                    "its feeds and connectors since its restore at " + destinations + ".",
+                    "its feeds and connectors since its restore or copy at " + destinations + ".",
                     "If this server replaces the original one, run "));
         }
         return findings;

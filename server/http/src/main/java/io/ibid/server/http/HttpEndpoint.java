@@ -117,6 +117,7 @@ public final class HttpEndpoint implements AutoCloseable {
         try {
             requireFree(address, host, port);
             startPollers();
+            DateHeaderClock.outlastFullHeap();
             server.start();
             if (!server.isRunning()) { // a failure to listen is only logged by the web server
                 throw listenFailed(host, port, "another process has just bound the address", null);

@@ -2,6 +2,7 @@ package io.ibid.server.http;
 
 import static io.ibid.server.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
 
+import io.ibid.peer.platform.FullHeap;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Headers;
 import io.helidon.http.HttpPrologue;
@@ -38,7 +39,7 @@ final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseabl
      */
     ReadTimeout(Duration silence) {
         this.silence = silence;
-        this.watch = Thread.ofVirtual().name("http-read-timeout").start(this::watch);
+        this.watch = Thread.ofVirtual().name("http-read-timeout").start(() -> FullHeap.outlast(this::watch));
     }
 
     /** Returns how often the deadlines are checked. */

@@ -3,6 +3,7 @@ package io.ibid.server.admission;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.TimeUnit;
 import com.sun.net.httpserver.HttpServer;
 import io.ibid.server.RealServer;
 import io.ibid.testkit.Wait;
@@ -22,7 +23,12 @@ import java.util.stream.Stream;
 
 /** The process of {@link WorstStatementsTest}: a server, a key that strains it, and a neighbour with a feed. */
 final class WorstStatements {
-    /** The stated second, and the time for a rollback, an fsync and the collector on a busy machine. */
+    private static final Duration STATED_WAIT = Duration.ofSeconds(1);
+
+    /** The work between two checks of the deadline, a rollback, and the neighbour's own write. */
+    private static final Duration EXCESS_MAX = Duration.ofMillis(500);
+
+    /** A busy machine stretches the excess. This bound notices a wait that uses no processor. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(4);
 
     private final Tenant tenant;
@@ -58,6 +64,7 @@ final class WorstStatements {
             statements.matchLongStrings();
             statements.writeAndJoinTooMuch();
             statements.readWideMaps();
+            statements.changeWideMap();
             Wait.until(() -> events.get() >= statements.neighbourWrites);
         } finally {
             webhook.stop(0);
@@ -95,6 +102,13 @@ final class WorstStatements {
                 .allMatch(response -> response.startsWith("200") || response.contains("more memory"));
     }
 
+    private void changeWideMap() {
+        for (String write : List.of("UPDATE orders SET v.a.a = 2", "UPDATE orders UNSET v.b", "DELETE FROM orders")) {
+            assertThat(besideNeighbour(1, write + " WHERE _id.n = 'map250000'", "{}"))
+                    .allMatch(response -> response.startsWith("200") || response.contains("write lock") || response.contains("more memory"));
+        }
+    }
+
     private List<String> readWideMap(int entries) {
         store("map" + entries, "{" + joined(entries, i -> "\"" + Integer.toHexString(i) + "\":{\"a\":1}") + "}");
         String select = "SELECT object_length(v) FROM orders WHERE _id = {'shop': 'north', 'n': 'map" + entries + "'}";
@@ -116,16 +130,34 @@ final class WorstStatements {
                 .POST(HttpRequest.BodyPublishers.ofString(RealServer.body(statement, arguments))));
     }
 
+    /** The time beyond the stated second counts only as far as this process has had a processor. */
+    private void writeAsNeighbour() {
+        long sinceNs = System.nanoTime();
+        CompletableFuture<HttpResponse<String>> pending =
+                tenant.start(tenant.request(neighbour, "INSERT INTO notes DOCUMENTS ({'n': 1})"));
+        pending.copy().completeOnTimeout(null, STATED_WAIT.toMillis(), TimeUnit.MILLISECONDS).join();
+        Duration usedAtLimit = processorTime();
+        HttpResponse<String> write = pending.join();
+        Duration wait = Duration.ofNanos(System.nanoTime() - sinceNs);
+
+        assertThat(write.statusCode()).as(write::body).isEqualTo(200);
+        assertThat(wait).isLessThan(WAIT_MAX);
+        if (wait.minus(STATED_WAIT).compareTo(EXCESS_MAX) > 0) {
+            assertThat(processorTime().minus(usedAtLimit)).as("after a wait of %s", wait).isLessThan(EXCESS_MAX);
+        }
+        neighbourWrites++;
+    }
+
+    private static Duration processorTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
+    }
+
     /** Sends copies of a statement at once, while the neighbour writes. Returns each status with its body. */
     private List<String> besideNeighbour(int copies, String statement, String arguments) {
         List<CompletableFuture<HttpResponse<String>>> sent =
                 Stream.generate(() -> start(statement, arguments)).limit(copies).toList();
         do {
-            long sinceNs = System.nanoTime();
-            HttpResponse<String> write = tenant.run(neighbour, "INSERT INTO notes DOCUMENTS ({'n': 1})");
-            assertThat(write.statusCode()).as(write::body).isEqualTo(200);
-            assertThat(Duration.ofNanos(System.nanoTime() - sinceNs)).isLessThan(WAIT_MAX);
-            neighbourWrites++;
+            writeAsNeighbour();
         } while (!sent.stream().allMatch(CompletableFuture::isDone));
         return sent.stream()
                 .map(response ->

@@ -19,6 +19,12 @@ final class LargeFields {
 
     private static final int FIRST_READS = 4;
 
+    /** A condition's budget suffices to decode any one field. */
+    private static final long DECODING_STEPS_MAX = 1 << 26;
+
+    /** Using a decoded value visits at most each of its parts, and no part takes fewer bytes than this. */
+    private static final int BYTES_PER_VISIT = 16;
+
     private final Memory memory;
     private final Limits limits;
     private final Map<Path, Value> fields = new TreeMap<>();
@@ -49,12 +55,15 @@ final class LargeFields {
         }
         Value decoded = fields.get(path);
         if (decoded == null) {
-            heldBytes += bytes;
-            memory.growForDecoding(bytes);
+            if (limits.countsValues()) {
+                heldBytes += bytes;
+                memory.growForDecoding(bytes);
+            }
+            limits.spend(Math.min(bytes, DECODING_STEPS_MAX));
             decoded = decoder.get();
             fields.put(path, decoded);
         }
-        limits.spend(bytes);
+        limits.spend(bytes / BYTES_PER_VISIT);
         return decoded;
     }
 

@@ -16,6 +16,11 @@ public interface Limits extends WorkLimits {
         return false;
     }
 
+    /** Returns whether large fields are decoded only once, and reported as work even where they count as no memory. */
+    default boolean metersDecoding() {
+        return countsValues();
+    }
+
     /** Works like {@link #reserve}, but a statement that holds little memory may wait for that of others. */
     default boolean awaitReservation(long bytes) {
         return reserve(bytes);

@@ -46,6 +46,7 @@ public final class Scope implements Invocation, MisfitListener {
     final @Nullable Object[] caches;
     public final Limits limits;
     final boolean countsValues;
+    private final boolean metersDecoding;
     private @Nullable Memory memory;
     private @Nullable Warnings warnings;
 
@@ -109,6 +110,7 @@ public final class Scope implements Invocation, MisfitListener {
         this.parameters = parameters;
         this.limits = limits;
         this.countsValues = limits.countsValues();
+        this.metersDecoding = limits.metersDecoding();
     }
 
     /** Returns the scope of a subquery. It has its own rows, variables and memory account, and shares all else. */
@@ -192,7 +194,7 @@ public final class Scope implements Invocation, MisfitListener {
         if (row == null) {
             return Value.MISSING;
         }
-        long bytes = countedBytes(row, path, uncountedBytes);
+        long bytes = metersDecoding ? row.decodedBytes(path, uncountedBytes) : 0;
         return bytes == 0
                 ? row.field(path, this)
                 : largeFields(term).read(row, path, bytes, () -> row.field(path, this));
@@ -208,7 +210,7 @@ public final class Scope implements Invocation, MisfitListener {
         if (row == null) {
             return Value.MISSING;
         }
-        long bytes = countedBytes(row, Path.ROOT, uncountedBytes);
+        long bytes = metersDecoding ? row.decodedBytes(Path.ROOT, uncountedBytes) : 0;
         return bytes == 0 ? row.document() : largeFields(term).read(row, Path.ROOT, bytes, row::document);
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.error.StatementTooLarge;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
@@ -82,6 +83,8 @@ public final class Transaction implements Target {
     /** Writing a cell takes about as long as visiting this many characters. */
     private static final int CELL_STEPS = 128;
 
+    private static final int UNCOUNTED_RECORD_BYTES = 64 << 10;
+
     private final Head head;
     private final Image image;
     private final WriteSettings settings;
@@ -98,6 +101,10 @@ public final class Transaction implements Target {
     private List<Warning> warnings = new ArrayList<>();
     private @Nullable Source source;
     private @Nullable WorkLimits limits;
+
+    /** The memory that the statement has reserved for the document that it has decoded last. */
+    private long decodedBytes;
+
     private int sidePutsAtSavepoint;
     private final Author epochAuthor;
     private final int opening;
@@ -136,6 +143,7 @@ public final class Transaction implements Target {
 
     @Override
     public void reportWorkTo(@Nullable WorkLimits statementLimits) {
+        releaseDecoded();
         limits = statementLimits;
     }
 
@@ -143,6 +151,37 @@ public final class Transaction implements Target {
         if (limits != null) {
             limits.spend(steps);
         }
+    }
+
+    /** Returns a stored document's cells. A large one counts as memory until the statement decodes another, or ends. */
+    private Document decode(Pending pending, Record record) {
+        WorkLimits statement = limits;
+        if (statement != null && record.sizeBytes() > UNCOUNTED_RECORD_BYTES) {
+            releaseDecoded();
+            long bytes = record.row(Typing.FLEXIBLE).decodedBytes(Path.ROOT, UNCOUNTED_RECORD_BYTES);
+            if (!statement.reserve(bytes)) {
+                throw new StatementTooLarge(
+                        ErrorCode.QUERY_EVALUATION,
+                        "changing the document " + Json.write(pending.key.id().value())
+                                + " needs more memory than a statement may use; raise dql_statement_memory_mb");
+            }
+            decodedBytes = bytes;
+        }
+        return decodeInTime(pending, record);
+    }
+
+    /** Checks the deadline after the decoding, which takes long for a large document. */
+    private Document decodeInTime(Pending pending, Record record) {
+        Document document = pending.document(image);
+        spend(record.sizeBytes());
+        return document;
+    }
+
+    private void releaseDecoded() {
+        if (limits != null && decodedBytes > 0) {
+            limits.release(decodedBytes);
+        }
+        decodedBytes = 0;
     }
 
     /** Marks the moment before a statement. The writes before it can no longer be undone separately. */
@@ -337,7 +376,7 @@ public final class Transaction implements Target {
                 (Value.Struct) new HiddenParts(typing).keep(Path.ROOT, WholeFloats.keep(given, row), row);
         UpsertWarning warning = new UpsertWarning();
         TypedFields fields = new TypedFields(typing, record, null, warning::note);
-        Document target = pending.document(image);
+        Document target = decode(pending, record);
         Node.Branch seen =
                 policy == Conflict.UPDATE_LOCAL_DIFF ? target.reading().root() : null;
         if (seen != null && !isHusk(record) && !fields.insertDifferences(null, document, seen)) {
@@ -459,7 +498,7 @@ public final class Transaction implements Target {
         ClosedEntries closed =
                 !pending.stub().expectsRewrite() ? ClosedEntries.of(record, modifications, typing) : null;
         TypedFields fields = new TypedFields(typing, record, closed);
-        Document target = closed == null ? pending.document(image) : closed.document();
+        Document target = closed == null ? decode(pending, record) : closed.document();
         Edit edit = edit(pending, target);
         edit.update(hideHusks());
         for (int i = 0; i < modifications.size(); i++) {
@@ -487,8 +526,9 @@ public final class Transaction implements Target {
         if (record == null || !record.isVisible(/* hideHusks= */ false)) {
             return false;
         }
-        Document target = pending.document(image);
+        Document target = decodeInTime(pending, record); // no lack of memory may keep a document from being deleted
         edit(pending, target).delete(/* hideHusks= */ false, hint(record));
+        spend(record.sizeBytes());
         wrote(pending, writer.encode(target, Arrivals.PENDING, hlc), target.vv());
         return true;
     }
