@@ -79,11 +79,16 @@ final class Pending {
 
     /** Returns a new copy of the document, with the transaction's writes. */
     Document document(Image image) {
+        return document(image, () -> {});
+    }
+
+    /** @param check see {@link Record#document(Runnable)} */
+    Document document(Image image, Runnable check) {
         Encoded now = encoded;
         if (now != null) {
-            return image.pending(key, now).document();
+            return image.pending(key, now).document(check);
         }
-        return base == null || evicted != null ? new Document() : base.document();
+        return base == null || evicted != null ? new Document() : base.document(check);
     }
 
     /**

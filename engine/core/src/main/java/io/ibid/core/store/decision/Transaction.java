@@ -167,14 +167,11 @@ public final class Transaction implements Target {
             }
             decodedBytes = bytes;
         }
-        return decodeInTime(pending, record);
+        return decodeInTime(pending);
     }
 
-    /** Checks the deadline after the decoding, which takes long for a large document. */
-    private Document decodeInTime(Pending pending, Record record) {
-        Document document = pending.document(image);
-        spend(record.sizeBytes());
-        return document;
+    private Document decodeInTime(Pending pending) {
+        return pending.document(image, () -> spend(CELL_STEPS));
     }
 
     private void releaseDecoded() {
@@ -526,7 +523,7 @@ public final class Transaction implements Target {
         if (record == null || !record.isVisible(/* hideHusks= */ false)) {
             return false;
         }
-        Document target = decodeInTime(pending, record); // no lack of memory may keep a document from being deleted
+        Document target = decodeInTime(pending); // no lack of memory may keep a document from being deleted
         edit(pending, target).delete(/* hideHusks= */ false, hint(record));
         spend(record.sizeBytes());
         wrote(pending, writer.encode(target, Arrivals.PENDING, hlc), target.vv());

@@ -237,13 +237,18 @@ public final class Record {
 
     /** Decodes the CRDT document. Each call returns a new one, which the caller may change. */
     public Document document() {
+        return document(() -> {});
+    }
+
+    /** @param check precedes the decoding of each field, and stops a long decoding by throwing */
+    public Document document(Runnable check) {
         return Corruption.read(storedKey, () -> {
             ByteReader in = reader();
             if (isTombstone()) {
                 Hint hint = readTombstone(in).hint();
                 return new TailReader(in, names, commit).document(null, hint);
             }
-            return tail(in).document(view(), null);
+            return tail(in).checking(check).document(view(), null);
         });
     }
 

@@ -33,6 +33,7 @@ final class TailReader {
     private final Names names;
     private final long commit;
     private final int flags;
+    private Runnable beforeField = () -> {};
     private final VersionVector vv;
     private VersionVector reap = VersionVector.EMPTY;
     private long reapCommit;
@@ -228,6 +229,11 @@ final class TailReader {
         in.expectEnd();
     }
 
+    TailReader checking(Runnable check) {
+        beforeField = check;
+        return this;
+    }
+
     private void leaves(Slots slots, View map, Path path, boolean withRegisters) {
         if (path.equals(skippedMap)) {
             for (int i = 0; i < skippedDots.length; i++) {
@@ -237,6 +243,7 @@ final class TailReader {
         }
         int size = map.size();
         for (int i = 0; i < size; i++) {
+            beforeField.run();
             View child = map.child(i);
             FieldType type = child.fieldType();
             if (type == FieldType.MAP) {
