@@ -67,10 +67,7 @@ public final class ConvertCommand implements Callable<Integer> {
             description = "Encrypt the folder with this key, or replace its --encryption-key with this one.")
     private @Nullable Path newKeyFile;
 
-    @Option(
-            names = "--reencrypt",
-            hidden = true,
-            description = "Rewrite the data even if it has the new key already.")
+    @Option(names = "--reencrypt", hidden = true, description = "Rewrite the data even if it has the new key already.")
     private boolean reencrypts;
 
     @Option(names = "--decrypt", description = "Remove the encryption.")
@@ -126,9 +123,7 @@ public final class ConvertCommand implements Callable<Integer> {
     private void convert(DatabaseOptions options, @Nullable StoreKind wanted, @Nullable EncryptionKey newKey) {
         String id = options.databaseId();
         if (newKey != null) {
-            report(
-                    id,
-                    reencrypts ? KeyChange.reencrypt(options, newKey) : KeyChange.encrypt(options, newKey));
+            report(id, reencrypts ? KeyChange.reencrypt(options, newKey) : KeyChange.encrypt(options, newKey));
             return;
         }
         if (decrypts) {

@@ -1,6 +1,5 @@
 package io.ibid.core.store;
 
-import io.ibid.core.store.image.CopyHold;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Randomness;
@@ -13,6 +12,7 @@ import io.ibid.core.storage.file.Damage;
 import io.ibid.core.store.change.Parts;
 import io.ibid.core.store.decision.GeneratedId;
 import io.ibid.core.store.hidden.HiddenCopyMigration;
+import io.ibid.core.store.image.CopyHold;
 import io.ibid.core.store.image.FeedSet;
 import io.ibid.core.store.image.FormerIdentities;
 import io.ibid.core.store.image.Image;
@@ -175,7 +175,8 @@ record Opening(Names names, Image image, long lease, boolean hasNewMarker) {
      * Checks the stored identity, and replaces it if the store is a copy. Returns whether the store needs a new
      * location marker at once.
      */
-    private static boolean claim(Storage storage, Batch batch, StoreIdentity identity, Clock clock, Randomness randomness) {
+    private static boolean claim(
+            Storage storage, Batch batch, StoreIdentity identity, Clock clock, Randomness randomness) {
         try (Snapshot snapshot = storage.snapshot()) {
             Metadata.Identity found = Metadata.identity(snapshot);
             if (!found.databaseId().equals(identity.databaseId())) {

@@ -3,20 +3,20 @@ package io.ibid.core.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.core.query.data.Typing;
-import java.util.List;
-import org.junit.jupiter.api.Tag;
-import io.ibid.core.value.DocumentId;
-import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
+import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Target;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -120,7 +120,8 @@ class LongWorkTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UPDATE c SET m.n = 1", "INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 1}) ON ID CONFLICT DO UPDATE"})
+    @ValueSource(
+            strings = {"UPDATE c SET m.n = 1", "INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 1}) ON ID CONFLICT DO UPDATE"})
     void the_document_that_a_write_decodes_counts_as_memory(String write) {
         run("INSERT INTO c DOCUMENTS ({'_id': 1, 'a': :a})", numbers(100_000), Long.MAX_VALUE);
         String statement = write + (write.startsWith("UPDATE") ? " WHERE _id = 1" : "") + " RETURNING _id";
@@ -131,8 +132,8 @@ class LongWorkTest {
 
     private boolean subscriptionMatches(String condition, Value field) {
         run("INSERT INTO c DOCUMENTS ({'_id': 1, 'a': :a}) ON ID CONFLICT DO UPDATE", field, Long.MAX_VALUE);
-        SubscriptionQuery query =
-                SubscriptionQuery.prepare("SELECT * FROM c WHERE " + condition, StatementOptions.FLEXIBLE, Value.Struct.EMPTY);
+        SubscriptionQuery query = SubscriptionQuery.prepare(
+                "SELECT * FROM c WHERE " + condition, StatementOptions.FLEXIBLE, Value.Struct.EMPTY);
         boolean[] matches = new boolean[1];
         store.transact(transaction -> matches[0] =
                 query.matches(transaction.source().find("c", DocumentId.of(Value.of(1)), Typing.FLEXIBLE)));
@@ -143,16 +144,20 @@ class LongWorkTest {
     @Tag("slow")
     void a_subscription_gives_up_a_match_that_exceeds_its_budget() {
         String condition = "a LIKE '%" + "a_".repeat(500) + "b%'";
-        assertThat(subscriptionMatches(condition, Value.of("a".repeat(5_000) + "b"))).isTrue();
-        assertThat(subscriptionMatches(condition, Value.of("a".repeat(200_000) + "b"))).isFalse();
+        assertThat(subscriptionMatches(condition, Value.of("a".repeat(5_000) + "b")))
+                .isTrue();
+        assertThat(subscriptionMatches(condition, Value.of("a".repeat(200_000) + "b")))
+                .isFalse();
     }
 
     @Test
     void a_subscription_reads_a_large_field_often_but_not_endlessly() {
         Value nested = new Value.Array(List.of(numbers(100_000)));
         String test = "array_length(a) = 1";
-        assertThat(subscriptionMatches((test + " AND ").repeat(50) + "true", nested)).isTrue();
-        assertThat(subscriptionMatches("EVERY n IN a[0] SATISFIES " + test + " END", nested)).isFalse();
+        assertThat(subscriptionMatches((test + " AND ").repeat(50) + "true", nested))
+                .isTrue();
+        assertThat(subscriptionMatches("EVERY n IN a[0] SATISFIES " + test + " END", nested))
+                .isFalse();
     }
 
     private void select(String statement, long memoryBytes) {

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 
 /**
  * The rule for the two files that hold a folder's wrapped data key. Either one opens the folder, and the caller then
- * rewrites the other if it differs. 
+ * rewrites the other if it differs.
  */
 public final class KeyCopies {
     /** The names of the two files. Release 0.3.0 knows only the first file. */

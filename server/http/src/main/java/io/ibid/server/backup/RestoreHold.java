@@ -1,11 +1,11 @@
 package io.ibid.server.backup;
 
-import io.ibid.core.store.image.CopyHold;
 import io.ibid.core.env.LoginHeldException;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Checkpoint;
 import io.ibid.core.store.LocalState;
+import io.ibid.core.store.image.CopyHold;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.BlockingLocalState;

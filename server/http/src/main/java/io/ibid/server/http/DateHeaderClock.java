@@ -1,15 +1,15 @@
 package io.ibid.server.http;
 
-import java.util.concurrent.locks.LockSupport;
-import java.lang.invoke.MethodType;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodHandleProxies;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.helidon.http.DateTime;
 import io.ibid.peer.platform.FullHeap;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the web server's thread alive that renews the header {@code Date} each second. A full heap would end it, and

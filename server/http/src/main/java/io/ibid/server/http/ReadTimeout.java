@@ -2,7 +2,6 @@ package io.ibid.server.http;
 
 import static io.ibid.server.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
 
-import io.ibid.peer.platform.FullHeap;
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Headers;
 import io.helidon.http.HttpPrologue;
@@ -13,6 +12,7 @@ import io.helidon.webserver.http.FilterChain;
 import io.helidon.webserver.http.RoutingRequest;
 import io.helidon.webserver.http.RoutingResponse;
 import io.helidon.webserver.http1.Http1ConnectionListener;
+import io.ibid.peer.platform.FullHeap;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,9 +2,9 @@ package io.ibid.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.peer.runtime.folder.Conversion;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.StoreKind;
-import io.ibid.peer.runtime.folder.Conversion;
 import io.ibid.server.RealServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +32,8 @@ class CopiedFolderTest {
         Path original = root.resolve("original");
         Path copy = root.resolve("copy");
         try (RealServer server = new RealServer(original)) {
-            String feed = "{'name':'orders','collection':'c','sink':{'type':'webhook','url':'" + server.uri("/sink") + "'}}";
+            String feed =
+                    "{'name':'orders','collection':'c','sink':{'type':'webhook','url':'" + server.uri("/sink") + "'}}";
             assertThat(server.call("POST", "/api/v5/feeds", feed).statusCode()).isEqualTo(201);
         }
         try (Stream<Path> files = Files.walk(original)) {

@@ -1,6 +1,5 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.error.StatementTooLarge;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
@@ -18,6 +17,7 @@ import io.ibid.core.crdt.Node;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.error.StatementTooLarge;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.RefusedModification;
 import io.ibid.core.query.data.Row;
