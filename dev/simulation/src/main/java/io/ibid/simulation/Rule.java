@@ -58,6 +58,7 @@ public enum Rule {
     NOPERM(Invariants.FORBIDDEN),
     NOWRITE(Invariants.FORBIDDEN),
     NOREVOKE(Invariants.FORBIDDEN),
+    NO_CUSTODY(Invariants.EVICTIONS),
     NOCREDIT(Invariants.BOUNDS),
     NOLIMIT(Invariants.BOUNDS),
     BADDOT(Invariants.BOUNDS),
@@ -81,6 +82,7 @@ public enum Rule {
         FORBIDDEN("I10"),
         BOUNDS("I11, I12"),
         REPLICAS("I14"),
+        EVICTIONS("I15"),
         MEMBERSHIP("M1 to M8, with --teams"),
         FAILOVER("C1 to C6, with --cluster");
 

@@ -151,6 +151,14 @@ class StoreThresholdTest {
     }
 
     @Test
+    void carried_copies_are_bounded_in_size_and_age() {
+        try (Tuning.Scope scope = install(Tuning.production())) {
+            new CustodyTest().beyond_the_bound_the_oldest_sales_are_dropped_and_listed();
+            new CustodyTest().a_sale_that_no_server_confirms_in_time_is_dropped_and_listed();
+        }
+    }
+
+    @Test
     void too_many_former_rights_cover_every_document() {
         try (Tuning.Scope scope = install(StoreThreshold.FORMER_RIGHTS_BYTES, 100)) {
             Shops shops = new Shops();
@@ -627,7 +635,7 @@ class StoreThresholdTest {
     }
 
     @Test
-    void copies_in_stubs_and_purge_records_expire() {
+    void continued_copies_and_purge_records_expire() {
         try (Tuning.Scope scope = install(Tuning.production())) {
             new LongLivedDocumentTest().a_kept_copy_expires_and_the_next_write_takes_a_new_actor();
             new StalePeerTest().a_purge_record_expires();
@@ -636,7 +644,7 @@ class StoreThresholdTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 1_000})
-    void a_crowded_document_syncs_whether_or_not_it_fits_into_a_stub(int copyBytes) {
+    void a_crowded_document_syncs_whether_or_not_its_copy_is_continued(int copyBytes) {
         try (Tuning.Scope scope = install(Tuning.production()
                 .with(StoreThreshold.CROWDED_DOCUMENT_ACTORS, 2)
                 .with(StoreThreshold.CONTINUED_COPY_BYTES, copyBytes))) {

@@ -12,6 +12,7 @@ import io.ibid.core.database.Database;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.image.Absences;
 import io.ibid.core.store.image.LocalStateTable;
@@ -820,7 +821,8 @@ class UndeliveredWorkTest {
         database().sync().connect(server.address());
         logIn("ann", Shops.of("b"));
 
-        assertAllSynced();
+        assertThat(database().sync().status().undeliveredWork()).singleElement().matches(Undelivered::isCarried);
+        assertThat(database().sync().status().isDelivered(Lab.head(till))).isTrue();
     }
 
     @Test

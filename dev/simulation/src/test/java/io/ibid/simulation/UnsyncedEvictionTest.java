@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
@@ -148,18 +151,30 @@ class UnsyncedEvictionTest extends SessionFixture {
     }
 
     @Test
-    void a_deletion_brings_back_no_husk_of_an_evicted_order_that_has_left_the_subscription() {
+    void a_device_relays_the_deletion_of_an_evicted_order_that_it_has_edited_out_of_its_subscription() {
         offlineWithAnOpenOrder(false);
+        SimulatedPeer behind = lab.peer(false);
+        lab.start(behind, List.of(device), OPEN_ORDERS);
+        lab.run(2_000);
+        Lab.process(behind).database().sync().disconnect(device.address());
+        lab.run(100);
         lab.write(device, t -> Lab.set(t, "orders", "a", "status", "COMPLETE"));
         lab.write(device, t -> Lab.evict(t, "orders", "a"));
         lab.write(remote, t -> Lab.delete(t, "orders", "a"));
+
         goOnline();
-
-        assertThat(Lab.knows(device, "orders", "a")).isFalse();
-        assertThat(retained(device)).isOne();
-
-        lab.subscribe(remote, ORDERS);
+        goOffline();
+        Lab.process(behind).database().sync().connect(device.address());
         lab.run(5_000);
+
+        for (SimulatedPeer peer : List.of(device, behind)) {
+            try (Published state = Lab.process(peer).database().published()) {
+                Record husk = state.record(new DocumentKey("orders", DocumentId.of(Value.of("a"))));
+                assertThat(husk.isVisible(/* hideHusks= */ true)).isFalse();
+            }
+        }
+        lab.subscribe(remote, ORDERS);
+        goOnline();
         assertThat(Lab.field(remote, "orders", "a", "status")).isEqualTo("COMPLETE");
     }
 

@@ -177,7 +177,8 @@ public final class Destruction {
         for (int user = 0; user < USERS_MAX; user++) {
             isDestroyed |= keys.contains(ByteBuffer.wrap(HiddenKeys.copy(user, collection, document.id())));
         }
-        return isDestroyed;
+        return isDestroyed
+                || keys.contains(ByteBuffer.wrap(HiddenKeys.copy(HiddenKeys.CARRIED, collection, document.id())));
     }
 
     /**

@@ -2,19 +2,27 @@ package io.ibid.simulation.oracle;
 
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.image.Acknowledgement;
+import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.image.LossTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.value.Value;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Invariant I15: EVICT loses no write of the evicting device. The write reaches another peer, or the device still has
- * it.
+ * Invariant I15: an eviction loses no write that the device has stored. The device's own write reaches another peer, or
+ * the device still has it. Once a device has a server, it keeps another device's write until a server has it.
  */
 final class EvictedWrites {
     private final Guarantees guarantees;
@@ -31,6 +39,9 @@ final class EvictedWrites {
 
     /** The peers that were restored from a backup, and so may have lost writes for another reason. */
     private final BitSet restored = new BitSet();
+
+    /** By peer: the documents on which its app has given work up, which discards the whole stored version. */
+    private final Map<Integer, Set<DocumentKey>> givenUp = new TreeMap<>();
 
     EvictedWrites(Guarantees guarantees, DestroyedWrites destroyed, Shares shares) {
         this.destroyed = destroyed;
@@ -55,6 +66,49 @@ final class EvictedWrites {
         return everShown.getOrDefault(key, new TreeMap<>()).getOrDefault(peer, VersionVector.EMPTY);
     }
 
+    void gaveUp(int peer, DocumentKey key) {
+        givenUp.computeIfAbsent(peer, first -> new TreeSet<>()).add(key);
+    }
+
+    /** Checks a commit that has evicted a document, or has dropped a copy of it. */
+    void requireCustody(int device, Commit commit, DocumentKey key, List<Written> writes) {
+        Published before = commit.before();
+        Published after = commit.after();
+        boolean hasServer =
+                guarantees.hasLogins() || before.acknowledgements().stream().anyMatch(Acknowledgement::isServer);
+        if (guarantees.isServer(device) || !hasServer) {
+            return;
+        }
+        for (Written transaction : writes) {
+            Dot dot = transaction.dot(key);
+            if (transaction.origin() == device
+                    || !(covers(before.record(key), dot)
+                            || covers(before.retained().carried(key), dot))
+                    || !shares.count("I15", isInCustody(device, key))) {
+                continue;
+            }
+            boolean isKept = covers(after.record(key), dot)
+                    || after.retained().copies(key).stream().anyMatch(copy -> covers(copy.record(), dot));
+            if (!isKept && !wasStored(key, dot, guarantees::isServer) && !listsOverflow(after)) {
+                throw new Violation(
+                        "I15",
+                        "peer " + device + " has discarded transaction " + transaction.id() + " of peer "
+                                + transaction.origin() + " in " + Oracle.name(key) + ", which no server has had");
+            }
+        }
+    }
+
+    private boolean isInCustody(int device, DocumentKey key) {
+        return guarantees.isUnhindered(key)
+                && !guarantees.restrictions().hasExcludedServersSince(device, key.collection(), 0)
+                && !givenUp.getOrDefault(device, Set.of()).contains(key);
+    }
+
+    private static boolean listsOverflow(Published state) {
+        return LossTable.rows(state.image().snapshot()).stream()
+                .anyMatch(row -> row.get("reason").equals(Value.of(Loss.CARRIED_OVERFLOW)));
+    }
+
     void restored(int peer) {
         restored.set(peer);
     }
@@ -73,7 +127,7 @@ final class EvictedWrites {
                 continue;
             }
             Record copy = state.retained().get(key);
-            if (copy != null
+            if ((copy != null || state.retained().carried(key) != null)
                     && hasServer
                     && guarantees.scopes(device).of(key.collection()).admits(true)) {
                 throw new Violation(
@@ -84,6 +138,7 @@ final class EvictedWrites {
                 if (transaction.origin() == device
                         && !destroyed.contains(transaction, key)
                         && !covers(copy, dot)
+                        && !covers(state.retained().carried(key), dot)
                         && !covers(state.record(key), dot)
                         && !hasArrived(device, key, dot)) {
                     throw new Violation(
@@ -100,8 +155,12 @@ final class EvictedWrites {
     }
 
     boolean hasArrived(int device, DocumentKey key, Dot dot) {
+        return wasStored(key, dot, peer -> peer != device);
+    }
+
+    private boolean wasStored(DocumentKey key, Dot dot, Predicate<Integer> peers) {
         return everStored.getOrDefault(key, new TreeMap<>()).entrySet().stream()
-                .anyMatch(
-                        stored -> stored.getKey() != device && stored.getValue().covers(dot));
+                .anyMatch(stored ->
+                        peers.test(stored.getKey()) && stored.getValue().covers(dot));
     }
 }

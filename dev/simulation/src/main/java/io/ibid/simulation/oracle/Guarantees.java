@@ -248,6 +248,10 @@ public final class Guarantees {
         return users.containsKey(peer) ? users.get(peer).getLast() : User.NOBODY;
     }
 
+    boolean isServer(int peer) {
+        return population.servers().get(peer);
+    }
+
     boolean hasLogins() {
         return !users.isEmpty();
     }

@@ -250,7 +250,7 @@ public final class Oracle {
         }
         DocumentKey key = last.transaction().dots().firstKey();
         boolean isStored = head.vv(key).covers(last.transaction().dot(key))
-                || !head.newest().retained().copies(key).isEmpty();
+                || head.newest().retained().copies(key).stream().anyMatch(copy -> !copy.isCarried());
         if (head.commitId() < last.commit() || !isStored) {
             lose(last.transaction());
         }
@@ -332,6 +332,10 @@ public final class Oracle {
             }
             shown.note(touch.key(), commit.id(), PeerView.Version.of(record));
             evictedWrites.shown(peer, touch.key(), vv);
+            if (touch.evicted()) {
+                evictedWrites.requireCustody(
+                        peer, commit, touch.key(), byDocument.getOrDefault(touch.key(), List.of()));
+            }
             if (record != null) {
                 shares.count("I1", true);
                 equalVectorsMeanEqualStates(peer, touch.key(), record.document());
@@ -819,6 +823,10 @@ public final class Oracle {
     }
 
     // ---- convergence
+
+    void gaveUp(int device, DocumentKey key) {
+        evictedWrites.gaveUp(device, key);
+    }
 
     /** See {@link EvictedWrites#requireKept}. */
     public void evictionsLostNothing(int device, Published state, boolean hasServer) {

@@ -197,6 +197,7 @@ public final class ShopOracle {
      * may still arrive.
      */
     public void gaveUp(int device, String user, DocumentKey key) {
+        oracle.gaveUp(device, key);
         for (Write write : writes) {
             if (write.device() == device && write.user.equals(user) && write.key.equals(key)) {
                 write.isGivenUp = true;
@@ -489,7 +490,7 @@ public final class ShopOracle {
             }
             try (Published state = published(device)) {
                 for (DocumentKey key : oracle.documents()) {
-                    if (state.retained().get(key) != null) {
+                    if (state.retained().get(key) != null || state.retained().carried(key) != null) {
                         return new Violation(
                                 "I15",
                                 device.address() + " is connected to a server and still retains " + Oracle.name(key));

@@ -40,6 +40,7 @@ public final class Scenarios {
             case OLDTOKEN -> Scenarios::longAbsence;
             case NOANCHOR -> driver -> deletionWithoutServer(driver, false);
             case ANCHORACK -> driver -> deletionWithoutServer(driver, true);
+            case NO_CUSTODY -> Scenarios::onlyCopyEvicted;
             case NOTAG -> Scenarios::closedForAWhile;
             case RECONCOUNT -> Scenarios::equalCounts;
             case NOCHAIN -> driver -> restored(driver, "y");
@@ -270,6 +271,22 @@ public final class Scenarios {
         } else {
             driver.start(0);
         }
+    }
+
+    /** Away from the server, a device evicts the document of a neighbour that is gone. */
+    private static void onlyCopyEvicted(ScenarioDriver driver) {
+        driver.start(0, 1, 2);
+        driver.put(1, "y");
+        driver.await(() -> driver.isCaughtUp(0, 1));
+        driver.stop(0);
+        driver.put(2, "x");
+        driver.await(() -> driver.shows(1, "x"));
+        driver.stop(2);
+        driver.evict(1, "x");
+        driver.start(0);
+        driver.await(() -> driver.shows(0, "x"));
+        driver.requireSeen(0, "x", 2);
+        driver.start(2);
     }
 
     /** A scope withholds a document, and then opens again. */

@@ -54,7 +54,8 @@ final class BlobWork implements UndeliveredSource {
                 !References.of(now.record(entry.document())).contains(entry.id()),
                 reason(now, entry),
                 entry.author().isEmpty() ? null : entry.author(),
-                head == null ? 0 : head.length());
+                head == null ? 0 : head.length(),
+                /* isCarried= */ false);
     }
 
     /** Returns why a blob is undelivered. If its token is undelivered too, that is the reason of its document. */
@@ -80,10 +81,8 @@ final class BlobWork implements UndeliveredSource {
     }
 
     private static boolean isInCopyOfOtherUser(Published now, Entry entry) {
-        HiddenCopies retained = now.retained();
-        return retained.copies(entry.document()).stream()
-                .anyMatch(copy -> copy.user() != retained.presentUser()
-                        && References.of(copy.record()).contains(entry.id()));
+        return HiddenCopies.references(now.retained().ofOtherUsers(entry.document()))
+                .contains(entry.id());
     }
 
     /**

@@ -17,6 +17,7 @@ import io.ibid.core.mesh.MeshTopology;
 import io.ibid.core.mesh.Presence;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.query.function.PeerFunction;
+import io.ibid.core.redelivery.CarriedTrimming;
 import io.ibid.core.redelivery.Redelivery;
 import io.ibid.core.redelivery.Trimming;
 import io.ibid.core.remote.RemoteQueries;
@@ -216,7 +217,12 @@ public final class Database {
         publisher.listen(redelivery::onCommit);
         this.manyWriters = new ManyWritersWatch(env.clock());
         publisher.listen(manyWriters::onCommit);
-        writer.whenDiskIsFull(trimming::onDiskFull);
+        CarriedTrimming carried = new CarriedTrimming(env, store::published, writer);
+        publisher.listen(carried::onCommit);
+        writer.whenDiskIsFull(() -> {
+            trimming.onDiskFull();
+            carried.onDiskFull();
+        });
         // Earlier channels get the capacity of a paced link first, and a remote query must not wait for a whole
         // attachment.
         List.of(circuits, attachments, presence, remoteQueries, revocations, redelivery)

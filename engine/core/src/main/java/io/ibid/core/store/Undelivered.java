@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param isHidden whether statements cannot see the work
  * @param reason {@link #WAITING}, {@link #OTHER_USER}, {@link #BLOB_TOO_BIG}, {@link #BLOB_DAMAGED}, or the label
  *     of a remote peer's refusal
- * @param userId the login of its author; null if there was none
+ * @param userId the login of its author; null if there was none, or if the work is carried
+ * @param isCarried whether the work is an evicted document with changes of other devices
  */
 public record Undelivered(
         Kind kind,
@@ -20,7 +21,8 @@ public record Undelivered(
         boolean isHidden,
         String reason,
         @Nullable String userId,
-        long bytes) {
+        long bytes,
+        boolean isCarried) {
     /** No known obstacle keeps the work from being delivered. */
     public static final String WAITING = "waiting";
 

@@ -122,6 +122,8 @@ public enum Ablation {
     RECONCOUNT,
     /** The commit chain is not compared when a remote peer resumes. */
     NOCHAIN,
+    /** A device evicts the changes of other devices although no server has them. */
+    NO_CUSTODY,
     /** A leader ignores the CLAIM that deposes it. */
     NOFENCE;
 

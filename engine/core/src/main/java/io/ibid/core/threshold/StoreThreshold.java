@@ -141,6 +141,10 @@ public enum StoreThreshold implements Threshold {
     DELIVERED_EVICTION_DOCUMENTS(Range.limit(20_000)),
     /** The least time for which the store remembers such a document, unless it has too many. */
     DELIVERED_EVICTION_MS(Range.limit(35 * 24 * 3_600_000L)),
+    /** The size of a device's carried copies with their attachments. Beyond it, the oldest are dropped and listed. */
+    CARRIED_BYTES(Range.limit(64 << 20)),
+    /** How long a device carries a copy that no server confirms. */
+    CARRIED_MS(Range.limit(35 * 24 * 3_600_000L)),
     /** The most rows of {@code system:losses}, besides the one that counts the omitted rows. */
     LOSS_ROWS(Range.limit(10_000)),
     /** How many collections a device lists in {@code __small_peer_info}. */

@@ -19,6 +19,7 @@ import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.server.RealServer;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -90,6 +91,34 @@ final class RefusalsTest {
         Wait.until(() ->
                 rows(app, "SELECT * FROM system:logs").toString().contains("refuse the change of document 2 in jobs"));
         Wait.until(() -> run(FIELDS).equals("[{fields:{price:1}}]"));
+    }
+
+    @Test
+    void only_a_condition_on_carried_gives_up_the_work_of_another_device() throws IOException {
+        logIn("ann", "true", "true");
+        int port = FreePort.choose();
+        try (Ditto colleague = ShopFixture.till(folder.resolve("colleague"), ShopFixture.url(server))) {
+            ShopFixture.logIn(colleague);
+            server.close();
+            rows(colleague, "INSERT INTO jobs DOCUMENTS ({'_id': 3, 'price': 7})");
+            app.updateTransportConfig(config -> config.listen()
+                    .tcp()
+                    .isEnabled(true)
+                    .interfaceIp("127.0.0.1")
+                    .port(port));
+            colleague.updateTransportConfig(config -> config.connect().addTcpServers("127.0.0.1:" + port));
+            colleague.sync.start();
+            Wait.until(() -> rows(app, "SELECT * FROM jobs").size() == 3);
+        }
+        allJobs.close();
+        run(EVICT);
+        String list = "SELECT document_id, carried, fields, reason FROM system:undelivered";
+
+        run("DELETE FROM system:undelivered WHERE true");
+        assertThat(run(list)).isEqualTo("[{carried:true,document_id:3,reason:waiting}]");
+
+        run("DELETE FROM system:undelivered WHERE carried");
+        assertThat(run(list)).isEqualTo("[]");
     }
 
     @Test

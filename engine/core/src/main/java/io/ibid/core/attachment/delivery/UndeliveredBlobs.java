@@ -255,9 +255,14 @@ final class UndeliveredBlobs {
             return destinations.isUserPresent(now)
                     && (destinations.mayRead(now, document) || new OwnValues(now).hasToken(document, id));
         }
-        if (HiddenCopies.references(retained.copies(document)).contains(id)) {
+        List<HiddenCopies.Copy> ofOthers = retained.ofOtherUsers(document);
+        if (HiddenCopies.references(ofOthers).contains(id)) {
             return false;
         }
-        return stored != null || (destinations.mayRead(now, document) && !retained.isOnlyOfOtherUsers(document));
+        if (References.of(retained.carried(document)).contains(id)) {
+            return destinations.mayRead(now, document);
+        }
+        return stored != null
+                || (destinations.mayRead(now, document) && (ofOthers.isEmpty() || retained.get(document) != null));
     }
 }

@@ -15,6 +15,9 @@ public interface SystemTarget {
     /** The field of {@link #UNDELIVERED} with the written values, which {@link Source#ownFields} adds. */
     String OWN_FIELDS = "fields";
 
+    /** The field of {@link #UNDELIVERED} that marks the changes of other devices. */
+    String CARRIED = "carried";
+
     /** The field of {@link #UNDELIVERED} with the paths of the removed values, which {@link Source#ownFields} adds. */
     String OWN_REMOVALS = "removed";
 

@@ -88,6 +88,11 @@ public interface Target {
         return false;
     }
 
+    /** Discards the changes of other devices that this one carries in an evicted document. Returns whether it had any. */
+    default boolean giveUpCarried(String collection, DocumentId id) {
+        return false;
+    }
+
     /**
      * Stops delivering one blob of a user's document, and leaves the document as it is. Returns false if the blob is
      * not undelivered.

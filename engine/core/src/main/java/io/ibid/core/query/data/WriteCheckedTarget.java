@@ -98,6 +98,11 @@ public class WriteCheckedTarget implements Target {
     }
 
     @Override
+    public boolean giveUpCarried(String collection, DocumentId id) {
+        return target.giveUpCarried(collection, id);
+    }
+
+    @Override
     public boolean giveUpContent(String collection, DocumentId id, @Nullable String userId, String attachmentId) {
         return target.giveUpContent(collection, id, userId, attachmentId);
     }

@@ -4,6 +4,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.access.Access;
 import io.ibid.core.query.access.FieldUse;
+import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
@@ -31,9 +32,7 @@ final class OtherUsersWork {
         if (!(row.get(USER) instanceof Value.Text(String author)) || author.isEmpty() || author.equals(loggedIn)) {
             return;
         }
-        List<Expression> conditions = selection.conditions().stream()
-                .map(condition -> condition.test().expression())
-                .toList();
+        List<Expression> conditions = conditionsOf(selection);
         boolean testsUser = FieldUse.of(0, conditions).paths().contains(Path.of(USER));
         boolean asksForOtherUsers =
                 row.get(REASON).equals(OTHER_USER) && conditions.stream().anyMatch(OtherUsersWork::namesReason);
@@ -45,6 +44,17 @@ final class OtherUsersWork {
                             + Json.write(row.get(USER))
                             + ", who is not logged in. Add user_id = :user to the condition to say whose work is meant");
         }
+    }
+
+    /** Whether a DELETE means the carried work of other devices too. One that gives up the user's work must spare it. */
+    static boolean asksForCarried(Access selection) {
+        return FieldUse.of(0, conditionsOf(selection)).paths().contains(Path.of(SystemTarget.CARRIED));
+    }
+
+    private static List<Expression> conditionsOf(Access selection) {
+        return selection.conditions().stream()
+                .map(condition -> condition.test().expression())
+                .toList();
     }
 
     private static boolean namesReason(Expression condition) {

@@ -120,6 +120,9 @@ final class RemoveRun {
         OtherUsersWork.requireMeant(
                 work, remove.rows().access(), scope.limits.peer().userId());
         DocumentId id = DocumentId.of(work.get("document_id"));
+        if (work.get(SystemTarget.CARRIED).equals(Value.TRUE)) {
+            return OtherUsersWork.asksForCarried(remove.rows().access()) && target.giveUpCarried(name, id);
+        }
         String user = work.get("user_id") instanceof Value.Text(String text) ? text : null;
         return work.get("attachment_id") instanceof Value.Text(String content)
                 ? target.giveUpContent(name, id, user, content)

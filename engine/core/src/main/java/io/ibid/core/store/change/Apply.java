@@ -264,7 +264,7 @@ public final class Apply {
             }
             case Change.Release release -> release(collection, release);
             case Change.Redeliver(DocumentKey key) -> {
-                retained.redeliver(key);
+                retained.redeliver(key, HybridClock.milliseconds(change.hlc()));
                 evicts = true;
             }
             case Change.Write write -> {
@@ -338,6 +338,10 @@ public final class Apply {
         }
         if (evict != null && evict.retained() != null) {
             retained.retain(evict.key(), encoded(evict.retained()));
+            evicts = true;
+        }
+        if (evict != null && evict.carried() != null) {
+            retained.carry(evict.key(), encoded(evict.carried()), HybridClock.milliseconds(change.hlc()));
             evicts = true;
         }
     }
@@ -479,9 +483,9 @@ public final class Apply {
         }
     }
 
-    /** Whether an absent document has left a retained copy or a purge record, with which a delta must be merged. */
+    /** Whether an absent document has left a retained copy or a purge record, which its return must take into account. */
     private boolean hasPast(DocumentKey key) {
-        return retained.toMerge(key) != null || purgeRecords.contains(tables.collection(key.collection()), key.id());
+        return !retained.copies(key).isEmpty() || purgeRecords.contains(tables.collection(key.collection()), key.id());
     }
 
     /** Stores a document that is entirely new to this store, without a merge. */
@@ -703,7 +707,7 @@ public final class Apply {
         Held held = undo(key, merged);
         if (held.changed()) {
             if (held.record() == null) {
-                retained.releaseMerged(key);
+                retained.releaseReturned(key, held.document());
             }
             put(
                     tables.collection(key.collection()),

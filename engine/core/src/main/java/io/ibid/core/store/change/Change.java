@@ -247,15 +247,24 @@ public sealed interface Change extends Proposal {
      *
      * @param stub the stub that the document leaves
      * @param retained the copy to keep until a remote peer has its changes; null for none
+     * @param carried the copy to keep until a server has the changes of other devices in it; null for none
      * @param keep how to record the stored version as a delivered eviction; null if it is not recorded
      */
     record Evict(
             DocumentKey key,
             Stub stub,
             @Nullable Edited retained,
-            @Nullable KeptEviction keep) implements DocumentChange {
+            @Nullable Edited carried,
+            @Nullable KeptEviction keep)
+            implements DocumentChange {
+        public Evict {
+            if (retained != null && carried != null) {
+                throw new AssertionError("one commit cannot retain two copies of " + key);
+            }
+        }
+
         public Evict(DocumentKey key, Stub stub, @Nullable Edited retained) {
-            this(key, stub, retained, null);
+            this(key, stub, retained, null, null);
         }
 
         public Evict(DocumentKey key, Stub stub) {

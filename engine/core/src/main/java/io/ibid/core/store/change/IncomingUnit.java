@@ -61,6 +61,11 @@ public interface IncomingUnit {
         return false;
     }
 
+    /** As {@link #trySkip}, for a digest. */
+    default boolean trySkipDigest(DocumentKey key, EvictedVersion evicted) {
+        return false;
+    }
+
     /**
      * Returns the unit's resume token, which is written in the same batch. It is not written if the unit changes no
      * document.

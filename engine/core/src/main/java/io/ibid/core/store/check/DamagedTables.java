@@ -51,6 +51,10 @@ public final class DamagedTables implements AutoCloseable {
         return snapshot;
     }
 
+    long nowMs() {
+        return nowMs;
+    }
+
     SalvageReport report() {
         return report;
     }

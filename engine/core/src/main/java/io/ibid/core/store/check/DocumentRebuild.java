@@ -1,6 +1,7 @@
 package io.ibid.core.store.check;
 
 import io.ibid.core.storage.Batch;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.hidden.HiddenCopies.Size;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Eviction;
@@ -113,7 +114,12 @@ final class DocumentRebuild {
         Record copy = sound(owner, key, value, "dropped the unsynced changes of the evicted document");
         if (copy != null) {
             Batch derived = new Batch();
-            derived.put(HiddenKeys.order(copy.commit(), owner.collection(), copy.id()), new byte[0]);
+            // A salvage starts the period of a carried copy again.
+            derived.put(
+                    HiddenKeys.order(copy.commit(), owner.collection(), copy.id()),
+                    HiddenKeys.holder(key) == HiddenKeys.CARRIED
+                            ? HiddenCopies.carriedSince(tables.nowMs())
+                            : new byte[0]);
             References.write(
                     derived,
                     content -> HiddenKeys.reference(HiddenKeys.REFERENCE, content, owner.collection(), copy.id()),

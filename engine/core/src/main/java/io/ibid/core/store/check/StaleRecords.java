@@ -53,6 +53,10 @@ final class StaleRecords {
                 storedVersion(HiddenKeys.copy(0, owner.collection(), owner.key().id()));
         Loss loss =
                 owner.loss("lost unsynced changes of the evicted document", "").withUndelivered(true);
+        kept = Math.max(
+                kept,
+                storedVersion(HiddenKeys.copy(
+                        HiddenKeys.CARRIED, owner.collection(), owner.key().id())));
         for (LoginTable.User user : users) {
             kept = Math.max(
                     kept,

@@ -253,6 +253,10 @@ public final class Head {
 
     // ---- for the deciders in this package
 
+    boolean isServer() {
+        return isServer;
+    }
+
     Image image() {
         return newest.image();
     }

@@ -144,7 +144,7 @@ final class Pending {
     }
 
     int encodedBytes() {
-        Edited retained = evicted == null ? null : evicted.retained();
+        Edited retained = evicted == null ? null : evicted.retained() == null ? evicted.carried() : evicted.retained();
         return (encoded == null ? 0 : encoded.body().length)
                 + (retained == null ? 0 : retained.encoded().body().length);
     }

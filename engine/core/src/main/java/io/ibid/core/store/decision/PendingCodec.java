@@ -26,6 +26,7 @@ final class PendingCodec {
     private static final int ENCODED = 8;
     private static final int RETAINED = 16;
     private static final int KEPT = 32;
+    private static final int CARRIED = 64;
 
     private PendingCodec() {}
 
@@ -34,6 +35,7 @@ final class PendingCodec {
         Dot dot = pending.dot();
         Encoded encoded = pending.encoded();
         Edited retained = evicted == null ? null : evicted.retained();
+        Edited carried = evicted == null ? null : evicted.carried();
         KeptEviction keep = evicted == null ? null : evicted.keep();
         ByteWriter head = new ByteWriter();
         head.u8((pending.isChanged() ? CHANGED : 0)
@@ -41,14 +43,16 @@ final class PendingCodec {
                 | (dot == null ? 0 : DOT)
                 | (encoded == null ? 0 : ENCODED)
                 | (retained == null ? 0 : RETAINED)
+                | (carried == null ? 0 : CARRIED)
                 | (keep == null ? 0 : KEPT));
         if (encoded != null) {
             writeHeader(head, encoded);
         }
         ByteWriter tail = new ByteWriter();
-        if (retained != null) {
-            writeHeader(tail, retained.encoded());
-            tail.bytes(retained.encoded().body());
+        Edited copy = retained == null ? carried : retained;
+        if (copy != null) {
+            writeHeader(tail, copy.encoded());
+            tail.bytes(copy.encoded().body());
         }
         if (keep != null) {
             keep.write(tail);
@@ -90,11 +94,12 @@ final class PendingCodec {
         int flags = in.u8();
         Encoded encoded = (flags & ENCODED) == 0 ? null : encoded(in);
         Edited retained = (flags & RETAINED) == 0 ? null : new Edited(key, image, null, encoded(in));
+        Edited carried = (flags & CARRIED) == 0 ? null : new Edited(key, image, null, encoded(in));
         KeptEviction keep = (flags & KEPT) == 0 ? null : KeptEviction.read(in);
         int savepoint = in.varint(Integer.MAX_VALUE);
         Change.Evict evicted = (flags & EVICTED) == 0
                 ? null
-                : new Change.Evict(key, Stub.read(new ByteReader(in.blob())), retained, keep);
+                : new Change.Evict(key, Stub.read(new ByteReader(in.blob())), retained, carried, keep);
         Dot dot = (flags & DOT) == 0 ? null : new Dot(in.fixed64(), Actor.of(in.bytes(Actor.LENGTH)));
         in.expectEnd();
         pending.restore(savepoint, evicted, dot, encoded, (flags & CHANGED) != 0);

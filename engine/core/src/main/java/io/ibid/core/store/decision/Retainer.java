@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Document;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.hidden.Custody;
 import io.ibid.core.store.hidden.DeliveryStatus;
 import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.hidden.Keeper;
@@ -18,6 +19,7 @@ import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Record;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -39,6 +41,10 @@ final class Retainer {
     private final Retention retention;
     private final OwnChanges own;
     private final HiddenCopies stored;
+    private final Custody custody;
+
+    /** The number of stored copies that count towards the limit. Read once the limit is near. */
+    private @Nullable Long countOfUsers;
 
     /** The number of copies added for documents that had none before the transaction. */
     private long added;
@@ -61,6 +67,7 @@ final class Retainer {
         this.retention = retention;
         this.own = new OwnChanges(state, retention.delivery());
         this.stored = new HiddenCopies(image);
+        this.custody = new Custody(image, retention.delivery());
     }
 
     void savepoint() {
@@ -92,17 +99,57 @@ final class Retainer {
             discardStored(pending);
             return null;
         }
-        return isUndelivered(pending) ? retain(pending, record) : null;
+        return isUndelivered(pending) && !isOfEarlierUsers(pending) ? retain(pending, record) : null;
+    }
+
+    /**
+     * Whether the stored document has only changes that earlier users had delivered, and that a restored server may have
+     * lost since. They must not become the present user's work, whose rights would then keep them on the device.
+     */
+    private boolean isOfEarlierUsers(Pending pending) {
+        return !pending.isChanged()
+                && pending.base != null
+                && retention.delivery().endsAtServer(pending.key.collection())
+                && OwnChanges.areOfEarlierUsers(image, pending.base)
+                && LoginTable.lostChange(image) == null
+                && LoginTable.usersLostAt(image) == null;
+    }
+
+    /**
+     * Returns the copy to carry of a stored document that leaves no copy of the present user, joined with any that is
+     * carried already; null if none is needed.
+     *
+     * @param isByLogin whether a login evicts the document, and not the app
+     */
+    @Nullable
+    Document carriedCopyOf(Record record, boolean isByLogin) {
+        if (retention.documentsMax() == 0
+                || !(own.isUndelivered(record)
+                        || (isByLogin ? custody.mustCarryHidden(record) : custody.mustCarry(record)))) {
+            return null;
+        }
+        Record earlier =
+                givenUp.contains(new GivenUp(record.key(), HiddenKeys.CARRIED)) ? null : stored.carried(record.key());
+        Document copy = record.document();
+        if (earlier != null) {
+            copy.mergeStored(earlier.document());
+        }
+        return copy;
     }
 
     /** Returns the copy to retain as {@link #copyOf} does, whether or not the document is delivered. */
     Document retain(Pending pending, Record record) {
         Record earlier = earlierCopy(pending);
         Document copy = earlier == null ? record.document() : earlier.document();
+        Change.Evict evicted = pending.evicted();
+        if (evicted != null && evicted.carried() != null) {
+            // The transaction has evicted the document before, and one commit retains only one copy of it.
+            copy.mergeStored(evicted.carried().record().document());
+        }
         if (earlier != null) {
             // Each event keeps its first commit, which tells which user has written it, and whether it is delivered.
             copy.mergeStored(record.document());
-        } else if (stored.count() + added < retention.documentsMax()) {
+        } else if (isBelowLimit()) {
             added++;
         } else {
             throw new IbidException(
@@ -112,6 +159,14 @@ final class Retainer {
                             + " Sync first, evict fewer documents or raise the setting; with 0, EVICT discards unsynced changes");
         }
         return copy;
+    }
+
+    /** Carried copies have their own bound, so they never make an eviction fail. */
+    private boolean isBelowLimit() {
+        if (countOfUsers == null && stored.count() + added >= retention.documentsMax()) {
+            countOfUsers = stored.countOfUsers();
+        }
+        return countOfUsers == null || countOfUsers + added < retention.documentsMax();
     }
 
     /** Whether evicting the document discards its undelivered blobs, which is so if no copy of it can be retained. */
@@ -258,6 +313,11 @@ final class Retainer {
         return true;
     }
 
+    /** Drops the carried copy. Returns whether there was one. */
+    boolean giveUpCarried(DocumentKey key) {
+        return stored.carried(key) != null && givenUp.add(new GivenUp(key, HiddenKeys.CARRIED));
+    }
+
     /** Notes that the undelivered changes of the stored document, if it has any, are discarded. */
     void discardStored(Pending pending) {
         if (pending.base != null && own.isUndelivered(pending.base)) {
@@ -331,11 +391,9 @@ final class Retainer {
                     .orElse(Long.MAX_VALUE);
             // One change records a document once, and the stored version has the newer deliveries.
             boolean isKeptWithStored = isChanged.test(key) && image.record(key) != null;
+            boolean keeps = !isKeptWithStored && !numbers.contains(HiddenKeys.CARRIED);
             releases.add(new Change.Release(
-                    key,
-                    numbers,
-                    !isChanged.test(key),
-                    isKeptWithStored ? null : keeper.ofGivenUp(key, deliveredUpTo)));
+                    key, numbers, !isChanged.test(key), keeps ? keeper.ofGivenUp(key, deliveredUpTo) : null));
         });
         return releases;
     }

@@ -566,10 +566,16 @@ public final class Transaction implements Target {
                     pending.key,
                     stubAfterEviction(pending.stubAfterWrite(epochAuthor), record),
                     retained(pending, copy),
+                    null,
                     evicted == null ? null : evicted.keep());
         } else if (evicted == null && pending.base != null) {
             Stub stub = stubAfterEviction(pending.stub(), pending.base);
-            evicted = new Change.Evict(pending.key, stub, null, keeper.ofEvicted(pending.base, stub));
+            evicted = new Change.Evict(
+                    pending.key,
+                    stub,
+                    null,
+                    carried(pending, /* isByLogin= */ false),
+                    keeper.ofEvicted(pending.base, stub));
         }
         pending.evict(evicted);
         pendings.written(pending.encodedBytes());
@@ -591,8 +597,27 @@ public final class Transaction implements Target {
         }
         retainer.discardStored(pending);
         sidePuts.add(Suspension.removal(image, user, key));
-        evictStored(pending, null, keepDelivered(pending));
+        evictStored(pending, null, carryUnlessGivenUp(pending), keepDelivered(pending));
         return true;
+    }
+
+    /** The changes of other devices are not the user's to give up, unless they are merged with the user's. */
+    private @Nullable Edited carryUnlessGivenUp(Pending pending) {
+        Change.Evict evicted = pending.evicted();
+        if (evicted != null) {
+            return evicted.carried();
+        }
+        return retainer.isStoredUndelivered(pending) ? null : carried(pending, /* isByLogin= */ false);
+    }
+
+    private @Nullable Edited carried(Pending pending, boolean isByLogin) {
+        Document copy = pending.base == null ? null : retainer.carriedCopyOf(pending.base, isByLogin);
+        return copy == null ? null : retained(pending, copy);
+    }
+
+    @Override
+    public boolean giveUpCarried(String collection, DocumentId id) {
+        return retainer.giveUpCarried(new DocumentKey(collection, id));
     }
 
     /** Delivered changes are no work to give up, so they are kept for a restored server. */
@@ -630,7 +655,8 @@ public final class Transaction implements Target {
     }
 
     /**
-     * Evicts a stored document or tombstone because of a login. Its undelivered changes stay as a suspended copy.
+     * Evicts a stored document or tombstone because of a login. The user's undelivered changes stay as a suspended
+     * copy, and those of other devices as a carried one.
      *
      * @param isInDoubt whether to retain a copy even if the acknowledgements show the document as delivered
      */
@@ -645,7 +671,11 @@ public final class Transaction implements Target {
             sidePuts.add(
                     retainer.suspension(key, Math.max(record.commit(), earlier == null ? 0 : earlier.commit()), true));
         }
-        evictStored(pending, copy, copy == null ? keeper.ofStored(record) : null);
+        if (copy == null) {
+            evictStored(pending, null, carried(pending, /* isByLogin= */ true), keeper.ofStored(record));
+        } else {
+            evictStored(pending, copy, null, null);
+        }
     }
 
     /** Suspends a copy that the present user leaves to another user. */
@@ -654,13 +684,14 @@ public final class Transaction implements Target {
     }
 
     /** Evicts the stored document, and discards the transaction's writes of it. */
-    private void evictStored(Pending pending, @Nullable Document copy, @Nullable KeptEviction keep) {
+    private void evictStored(
+            Pending pending, @Nullable Document copy, @Nullable Edited carried, @Nullable KeptEviction keep) {
         note(pending);
         Stub stub = pending.base == null || pending.evicted() != null
                 ? pending.stub()
                 : pending.stub().afterRemoval(pending.base.vv(), epochAuthor, opening);
-        pending.evict(
-                new Change.Evict(pending.key, counted(stub), copy == null ? null : retained(pending, copy), keep));
+        pending.evict(new Change.Evict(
+                pending.key, counted(stub), copy == null ? null : retained(pending, copy), carried, keep));
         pendings.written(pending.encodedBytes());
     }
 

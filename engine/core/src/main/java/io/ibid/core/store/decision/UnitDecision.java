@@ -189,7 +189,7 @@ final class UnitDecision {
                 continue;
             }
             passed(staged.key());
-            if (admission == Admission.KNOWN || (deltas.mayBeCopy() && skipsAsEvicted(staged))) {
+            if (admission == Admission.KNOWN || (mayBeCopy(deltas, staged) && skipsAsEvicted(staged))) {
                 continue;
             }
             int earlier = seen.put(staged.key(), position);
@@ -201,13 +201,20 @@ final class UnitDecision {
         }
     }
 
+    /** A device offers a carried copy to its server as a digest. */
+    private boolean mayBeCopy(IncomingUnit.Deltas deltas, IncomingUnit.Staged staged) {
+        return staged.isWhole()
+                ? deltas.mayBeCopy()
+                : head.isServer() && staged.delta().isDigest();
+    }
+
     /** Skips a delta that would only bring back events which this server has evicted. Returns whether it did. */
     private boolean skipsAsEvicted(IncomingUnit.Staged staged) {
-        EvictedVersion evicted = staged.isWhole() ? EvictedVersion.find(image, staged.key()) : null;
+        EvictedVersion evicted = EvictedVersion.find(image, staged.key());
         return evicted != null
                 && staged.vv().isAtMost(evicted.version())
                 && !staged.vv().isAtMost(head.vv(staged.key()))
-                && unit.trySkip(staged.key(), evicted);
+                && (staged.isWhole() ? unit.trySkip(staged.key(), evicted) : unit.trySkipDigest(staged.key(), evicted));
     }
 
     /**
@@ -401,10 +408,15 @@ final class UnitDecision {
 
     /**
      * Whether a subscription selects the document. An evicted one is first merged with its retained copy, whose changes
-     * may have taken it out of the subscription. The deletion of a selected copy is wanted even if its husk lacks the
-     * selecting fields, because the peers behind this one would otherwise keep the document.
+     * may have taken it out of the subscription. A deletion that a copy lacks is always wanted, because the peers behind
+     * this one would otherwise keep the document.
      */
     private boolean isSelected(DocumentKey key, Document incoming) {
+        if (!incoming.visible(false)
+                && retained.copies(key).stream()
+                        .anyMatch(copy -> !incoming.vv().isAtMost(copy.record().vv()))) {
+            return true;
+        }
         Record copy = retained.toMerge(key);
         if (copy == null) {
             return matchesSubscription(key, incoming);

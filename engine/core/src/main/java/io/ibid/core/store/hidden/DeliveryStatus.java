@@ -37,6 +37,11 @@ public interface DeliveryStatus {
         return false;
     }
 
+    /** Whether this device has no server, and would send the collection to one. */
+    default boolean lacksServer(String collection) {
+        return false;
+    }
+
     /** Returns the policy for keeping evicted documents that a server already has. */
     default KeepingPolicy keeping() {
         return KeepingPolicy.NONE;

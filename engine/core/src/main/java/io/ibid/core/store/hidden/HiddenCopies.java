@@ -67,6 +67,11 @@ public final class HiddenCopies {
 
     /** One holder's copy of a document. */
     public record Copy(int user, Record record) {
+        /** Whether the copy has no undelivered change of a user of this device, but perhaps those of other devices. */
+        public boolean isCarried() {
+            return user == HiddenKeys.CARRIED;
+        }
+
         public Entry entry() {
             return new Entry(record.commit(), record.key());
         }
@@ -109,6 +114,13 @@ public final class HiddenCopies {
         return sizes().values().stream().mapToLong(Size::documents).sum();
     }
 
+    /** Returns the number of retained copies that are not carried. It scans the keys of those that are. */
+    public long countOfUsers() {
+        long[] count = {count()};
+        forEach(HiddenKeys.copies(HiddenKeys.CARRIED), cursor -> count[0]-- > 0);
+        return count[0];
+    }
+
     public int presentUser() {
         if (presentUser < 0) {
             presentUser = LoginTable.presentNumber(image);
@@ -116,7 +128,7 @@ public final class HiddenCopies {
         return presentUser;
     }
 
-    /** Returns the users who have copies. */
+    /** Returns the holders of the retained copies: users, and {@link HiddenKeys#CARRIED}. */
     public SortedSet<Integer> users() {
         SortedSet<Integer> known = users;
         if (known == null) {
@@ -149,6 +161,10 @@ public final class HiddenCopies {
         return sizes().containsKey(key.collection()) ? read(user, key) : null;
     }
 
+    public @Nullable Record carried(DocumentKey key) {
+        return get(HiddenKeys.CARRIED, key);
+    }
+
     /**
      * Returns the copy that a document is merged with when a remote peer brings it back: the present user's, unless it
      * is suspended.
@@ -158,14 +174,16 @@ public final class HiddenCopies {
         return copy == null || suspension(presentUser(), key) != null ? null : copy;
     }
 
-    /** Returns the copies of all users. */
+    /** Returns the retained copies of all holders. */
     public List<Copy> copies(DocumentKey key) {
         return sizes().containsKey(key.collection()) ? readAll(key) : List.of();
     }
 
-    /** Whether the document has copies, and none is the present user's. */
-    public boolean isOnlyOfOtherUsers(DocumentKey key) {
-        return get(key) == null && !copies(key).isEmpty();
+    /** Returns the copies of the users who have left. */
+    public List<Copy> ofOtherUsers(DocumentKey key) {
+        return copies(key).stream()
+                .filter(copy -> !copy.isCarried() && copy.user() != presentUser())
+                .toList();
     }
 
     /** As {@link #copies}, without trusting the sizes. */
@@ -263,6 +281,18 @@ public final class HiddenCopies {
             }
         }
         return entries;
+    }
+
+    /** Returns the wall time at which a carried copy was evicted, or null if the entry is that of a user's copy. */
+    public @Nullable Long carriedSinceMs(Entry entry) {
+        byte[] key = HiddenKeys.order(entry.commit, image.collection(entry.key.collection()), entry.key.id());
+        byte[] value = image.snapshot().get(key);
+        return value == null || value.length == 0 ? null : Corruption.read(key, () -> new ByteReader(value).zigzag());
+    }
+
+    /** Returns the value of a carried copy's entry in the order of evictions. */
+    public static byte[] carriedSince(long wallMs) {
+        return new ByteWriter(10).zigzag(wallMs).toByteArray();
     }
 
     /** Visits the documents whose copies were retained after this commit. */

@@ -78,11 +78,18 @@ public final class HiddenCopyWriter {
 
     /** Retains a copy for the present user. It replaces that user's previous copy, whose changes it must include. */
     public void retain(DocumentKey key, Encoded copy) {
-        int collection = number(key);
-        int user = before.presentUser();
-        Record now = put(user, key, copy);
-        batch.put(HiddenKeys.order(commit, collection, key.id()), new byte[0]);
+        retain(before.presentUser(), key, copy, new byte[0]);
+    }
 
+    /** Stores a carried copy. It replaces the previous one, whose changes it must include. */
+    public void carry(DocumentKey key, Encoded copy, long wallMs) {
+        retain(HiddenKeys.CARRIED, key, copy, HiddenCopies.carriedSince(wallMs));
+    }
+
+    private void retain(int user, DocumentKey key, Encoded copy, byte[] orderValue) {
+        int collection = number(key);
+        Record now = put(user, key, copy);
+        batch.put(HiddenKeys.order(commit, collection, key.id()), orderValue);
         replace(key, List.of(user), new Copy(user, now));
         ReferenceTrust.retain(base, batch, now);
         Set<AttachmentId> known = HiddenCopies.references(before.copies(key));
@@ -114,10 +121,23 @@ public final class HiddenCopyWriter {
         return released;
     }
 
-    /** Drops the copy that a document has been merged with, if there is one. */
-    public void releaseMerged(DocumentKey key) {
+    /**
+     * Drops the copies that an absent document has made needless by coming back: the one that it was merged with, and a
+     * carried one whose changes it has. Sync delivers the stored document in their place.
+     */
+    public void releaseReturned(DocumentKey key, Document returned) {
+        List<Integer> holders = new ArrayList<>(0);
         if (toMerge(key) != null) {
-            release(key, List.of(before.presentUser()));
+            holders.add(before.presentUser());
+        }
+        Record carried = before.carried(key);
+        if (carried != null
+                && carried.vv().isAtMost(returned.vv())
+                && References.of(Record.of(key, returned)).containsAll(References.of(carried))) {
+            holders.add(HiddenKeys.CARRIED);
+        }
+        if (!holders.isEmpty()) {
+            release(key, holders);
             remaining.remove(key); // a unit may bring back any number of documents
         }
     }
@@ -270,10 +290,10 @@ public final class HiddenCopyWriter {
         }
     }
 
-    /** Moves a delivered copy to the present user, whose retained copy it joins. */
-    public void redeliver(DocumentKey key) {
+    /** Moves a delivered copy to the present user, whose retained copy it joins. One that no server has had is carried. */
+    public void redeliver(DocumentKey key, long wallMs) {
         DeliveredEviction entry = Objects.requireNonNull(before.delivered(key));
-        Record undelivered = before.get(key);
+        Record undelivered = entry.isAtServer() ? before.get(key) : before.carried(key);
         Document document = undelivered == null ? new Document() : undelivered.document();
         document.merge(deliveredCopy(key).document().extract(Known.NOTHING), Arrivals.PENDING);
 
@@ -286,7 +306,11 @@ public final class HiddenCopyWriter {
             }
         }
         delivered.replace(key, entry, entry.with(DeliveredEviction.Copy.NONE));
-        retain(key, encoder.apply(document));
+        if (entry.isAtServer()) {
+            retain(key, encoder.apply(document));
+        } else {
+            carry(key, encoder.apply(document), wallMs);
+        }
     }
 
     private Record deliveredCopy(DocumentKey key) {

@@ -1,10 +1,13 @@
 package io.ibid.core.store.hidden;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.hidden.HiddenCopies.Copy;
 import io.ibid.core.store.hidden.KeptEviction.Extent;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Eviction;
+import io.ibid.core.store.image.FormerIdentities;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Stub;
@@ -14,6 +17,8 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +41,9 @@ public final class Keeper {
 
     /** Read on first use. */
     private @Nullable WriteRightsHistory rightsHistory;
+
+    /** Derived on first use. */
+    private @Nullable Predicate<Actor> ownActors;
 
     private long documents;
     private long copyBytes;
@@ -82,6 +90,9 @@ public final class Keeper {
     /** Returns what to keep of a stored document without undelivered changes, or null for nothing. */
     public @Nullable KeptEviction ofStored(Record record) {
         DocumentKey key = record.key();
+        if (delivery.lacksServer(key.collection())) {
+            return record.isLocalSeed() ? null : keepForFirstServer(key, record.sizeBytes());
+        }
         if (!delivery.endsAtServer(key.collection()) || !wasDeliveredFromHere(record)) {
             return null;
         }
@@ -114,7 +125,12 @@ public final class Keeper {
     }
 
     private @Nullable KeptEviction ofConfirmed(DocumentKey key, List<Copy> copies) {
-        if (!delivery.endsAtServer(key.collection())) {
+        long bytes =
+                copies.stream().mapToLong(copy -> copy.record().sizeBytes()).sum();
+        if (delivery.lacksServer(key.collection())) {
+            return keepForFirstServer(key, bytes);
+        }
+        if (!delivery.endsAtServer(key.collection()) || copies.stream().allMatch(this::isOnlyOfOtherDevices)) {
             return null;
         }
         if (copies.stream().anyMatch(this::isForbiddenDeletion)) {
@@ -122,10 +138,26 @@ public final class Keeper {
             return rightsHistory().covers(key) ? keepVersion(image.head().commit()) : null;
         }
         // The acknowledgement of a suspended copy comes later than its commit.
-        return keep(
-                key,
-                image.head().commit(),
-                copies.stream().mapToLong(copy -> copy.record().sizeBytes()).sum());
+        return keep(key, image.head().commit(), bytes);
+    }
+
+    /** Such a copy would take the space of this device's own, and its author keeps one anyway. */
+    private boolean isOnlyOfOtherDevices(Copy copy) {
+        if (!copy.isCarried()) {
+            return false;
+        }
+        if (ownActors == null) {
+            ownActors = FormerIdentities.actors(image);
+        }
+        VersionVector vv = copy.record().vv();
+        return IntStream.range(0, vv.size()).mapToObj(vv::actor).noneMatch(ownActors);
+    }
+
+    /** A neighbour has the version, but may be gone by the time that this device connects to its first server. */
+    private @Nullable KeptEviction keepForFirstServer(DocumentKey key, long bytes) {
+        return mayKeepCopy(key, bytes) && tryReserve(bytes)
+                ? new KeptEviction(wallMs, 0, false, Extent.DOCUMENT)
+                : null;
     }
 
     /**
@@ -140,15 +172,18 @@ public final class Keeper {
                                 && !LoginTable.permissionsOf(image, user).mayWrite(key.collection(), key.id()));
     }
 
-    private @Nullable KeptEviction keep(DocumentKey key, long commit, long bytes) {
+    private boolean mayKeepCopy(DocumentKey key, long bytes) {
         KeepingPolicy policy = delivery.keeping();
         if (permissions == null) {
             permissions = LoginTable.presentPermissions(image);
         }
-        boolean hasCopy = policy.periodMs() > 0
+        return policy.periodMs() > 0
                 && copyBytes + bytes <= policy.bytesMax()
                 && permissions.mayRead(key.collection(), key.id());
-        if (!hasCopy) {
+    }
+
+    private @Nullable KeptEviction keep(DocumentKey key, long commit, long bytes) {
+        if (!mayKeepCopy(key, bytes)) {
             return keepVersion(commit);
         }
         return tryReserve(bytes) ? new KeptEviction(wallMs, commit, true, Extent.DOCUMENT_AND_BLOBS) : null;

@@ -29,28 +29,40 @@ public final class WriteRightsHistory {
 
     private final List<Permissions> logins;
 
-    private WriteRightsHistory(List<Permissions> logins) {
+    /** The present login, and the one before it. */
+    private final List<Permissions> lately;
+
+    private WriteRightsHistory(List<Permissions> logins, List<Permissions> lately) {
         this.logins = logins;
+        this.lately = lately;
     }
 
     public static WriteRightsHistory of(Image image) {
         LoginTable.User present = LoginTable.present(image);
         List<Value> former = LoginTable.formerRights(image);
         if (present == null || former == null || hasLostValues(image)) {
-            return new WriteRightsHistory(List.of(Permissions.ALL));
+            return new WriteRightsHistory(List.of(Permissions.ALL), List.of(Permissions.ALL));
         }
         Permissions own = LoginTable.permissionsOf(image, present);
         SetMembers everHeld = own.members().plus(SetTable.former(image).members());
         List<Permissions> logins = new ArrayList<>(List.of(own.withMembers(everHeld)));
+        List<Permissions> lately = new ArrayList<>(logins);
         former.forEach(rights -> logins.add(Permissions.parse((Value.Struct) rights)));
+        lately.add(logins.getLast());
         LoginTable.formerSetRules(image)
                 .forEach(rules -> logins.add(
                         Permissions.parseWithSets((Value.Struct) rules).withMembers(everHeld)));
-        return new WriteRightsHistory(logins);
+        lately.add(logins.getLast());
+        return new WriteRightsHistory(logins, lately);
     }
 
     public boolean covers(DocumentKey key) {
         return logins.stream().anyMatch(login -> login.mayWrite(key.collection(), key.id()));
+    }
+
+    /** Whether the present login or the one before it may have written the document. */
+    boolean coversLately(DocumentKey key) {
+        return lately.stream().anyMatch(login -> login.mayWrite(key.collection(), key.id()));
     }
 
     /** Adds the present login's rules to the stored history, before another login replaces them. */
@@ -62,9 +74,10 @@ public final class WriteRightsHistory {
         }
         boolean hasSets = present.setRules() != null;
         List<Value> earlier = hasSets ? LoginTable.formerSetRules(image) : former;
-        Value.Array rights = new Value.Array(Stream.concat(earlier.stream(), Stream.of(writeRights(present.rules())))
-                .distinct()
-                .toList());
+        Value newest = writeRights(present.rules());
+        Value.Array rights =
+                new Value.Array(Stream.concat(earlier.stream().filter(each -> !each.equals(newest)), Stream.of(newest))
+                        .toList());
         if (StoreThreshold.FORMER_RIGHTS_BYTES.isExceededBy(Cbor.encode(rights).length)) {
             return coverEverything();
         }

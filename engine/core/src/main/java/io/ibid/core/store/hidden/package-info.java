@@ -5,6 +5,8 @@
  * <ul>
  * <li>A user holds the copies with that user's undelivered changes. They never expire, and may be
  *     {@linkplain io.ibid.core.store.hidden.Suspension suspended}.
+ * <li>The {@linkplain io.ibid.core.store.hidden.Custody carried} copies have changes of other devices that no server is
+ *     known to have. Any login that may write the document delivers them.
  * <li>The delivered copies belong to no user, and expire. They serve a server that loses changes, and the next write of
  *     a document with many actors.
  * </ul>

@@ -31,6 +31,9 @@ public record Loss(
     /** A peer was rolled back or copied, and its two histories could not be distinguished. */
     public static final String ROLLBACK = "rollback";
 
+    /** A device has dropped changes of other devices that no server had confirmed. */
+    public static final String CARRIED_OVERFLOW = "carriedOverflow";
+
     /** The server has undone a change by which a user gave himself rights. */
     public static final String SELF_GRANT = "selfGrant";
 

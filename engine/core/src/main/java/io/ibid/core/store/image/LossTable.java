@@ -6,13 +6,16 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Cbor;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +81,18 @@ public final class LossTable {
             }
         }
         return rows;
+    }
+
+    /** Returns the documents that the rows with this reason name. */
+    public static Set<DocumentKey> documents(Snapshot snapshot, String reason) {
+        Set<DocumentKey> documents = new TreeSet<>();
+        for (Value.Struct row : rows(snapshot)) {
+            if (row.get("reason").equals(Value.of(reason))
+                    && row.get("collection") instanceof Value.Text(String name)) {
+                documents.add(new DocumentKey(name, DocumentId.of(row.get("document_id"))));
+            }
+        }
+        return documents;
     }
 
     /** Returns the write that dismisses a row. */

@@ -64,6 +64,7 @@ public final class OwnValues {
      */
     public Value.Struct addTo(Value.Struct row, BiPredicate<Record, Long> isUndelivered) {
         if (!row.get("user_id").equals(userId)
+                || row.get(SystemTarget.CARRIED).equals(Value.TRUE)
                 || row.get("attachment_id") instanceof Value.Text
                 || !(row.get("collection") instanceof Value.Text(String collection))) {
             return row;

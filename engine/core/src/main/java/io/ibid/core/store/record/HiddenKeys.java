@@ -32,6 +32,9 @@ public final class HiddenKeys {
     /** The holder of the delivered copies. The number of a user is a holder too. */
     public static final int DELIVERED = Integer.MAX_VALUE;
 
+    /** The holder of the carried copies. Earlier releases take it for a former user, and so deliver its copies. */
+    public static final int CARRIED = DELIVERED - 1;
+
     private HiddenKeys() {}
 
     /** Returns the prefix of all keys of a kind. */

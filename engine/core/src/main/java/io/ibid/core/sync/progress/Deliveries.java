@@ -513,6 +513,11 @@ public final class Deliveries implements DeliveryStatus {
     }
 
     @Override
+    public boolean lacksServer(String collection) {
+        return isExpected(collection) && !expects(Destination.SERVER) && endsAt(true, collection);
+    }
+
+    @Override
     public KeepingPolicy keeping() {
         return keeping.get();
     }

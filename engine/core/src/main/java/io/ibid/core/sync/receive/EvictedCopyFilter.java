@@ -17,7 +17,8 @@ import java.util.TreeSet;
  *
  * <p>On the wire a copy looks like a document that the device still stores, and such a document does return after an
  * eviction. So the server skips the evicted version once, and names it in FORGET after the ACK. That ACK releases a
- * copy, so only a stored document is sent again, and is then accepted. Loop only.
+ * copy, so only a stored document is sent again, and is then accepted. A carried copy may come in any session, but
+ * first as a digest. FORGET is never answered by a digest, so the server skips every digest. Loop only.
  */
 final class EvictedCopyFilter {
     private final EvictionReporter evictions;
@@ -50,7 +51,7 @@ final class EvictedCopyFilter {
     /** Requests the documents that a unit has skipped. Called after the ACK of that unit. */
     void requestSkipped(Pass pass) {
         if (pass.hasSkipped()) {
-            requested.addAll(pass.skipped);
+            requested.addAll(pass.skippedWhole);
             evictions.add(List.copyOf(pass.skipped), pass.firstEviction);
             evictions.flush();
         }
@@ -60,6 +61,8 @@ final class EvictedCopyFilter {
     final class Pass {
         private final List<Segment> filtered;
         private final Set<DocumentKey> skipped = new TreeSet<>();
+
+        private final Set<DocumentKey> skippedWhole = new TreeSet<>();
 
         /** The earliest commit that has evicted one of the skipped documents. */
         private long firstEviction = Long.MAX_VALUE;
@@ -83,13 +86,26 @@ final class EvictedCopyFilter {
         boolean trySkip(DocumentKey key, EvictedVersion evicted) {
             if (evicted.commit() > startCommit
                     || requested.contains(key)
-                    || (!skipped.contains(key)
-                            && SyncThreshold.UNCONFIRMED_EVICTIONS.isReachedBy(requested.size() + skipped.size()))) {
+                    || (!skippedWhole.contains(key)
+                            && SyncThreshold.UNCONFIRMED_EVICTIONS.isReachedBy(
+                                    requested.size() + skippedWhole.size()))) {
                 return false;
             }
+            skippedWhole.add(key);
+            skip(key, evicted);
+            return true;
+        }
+
+        boolean trySkipDigest(DocumentKey key, EvictedVersion evicted) {
+            if (isServing) {
+                skip(key, evicted);
+            }
+            return isServing;
+        }
+
+        private void skip(DocumentKey key, EvictedVersion evicted) {
             skipped.add(key);
             firstEviction = Math.min(firstEviction, evicted.commit());
-            return true;
         }
 
         /** Returns the unit's token such that, if this session ends now, the next one requests the skipped documents. */

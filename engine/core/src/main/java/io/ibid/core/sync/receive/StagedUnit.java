@@ -113,6 +113,11 @@ final class StagedUnit implements IncomingUnit {
         return copies.trySkip(key, evicted);
     }
 
+    @Override
+    public boolean trySkipDigest(DocumentKey key, EvictedVersion evicted) {
+        return copies.trySkipDigest(key, evicted);
+    }
+
     HistoryUpdate history() {
         return history;
     }

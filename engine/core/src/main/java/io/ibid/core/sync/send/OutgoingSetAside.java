@@ -220,8 +220,7 @@ final class OutgoingSetAside {
         Loss loss = new Loss(
                 Loss.SERVER_ROLLBACK,
                 "The server " + remote.peerKey() + " lacks a change that an earlier user has made on this device, and"
-                        + " the present login may not write the document. A login that may write it sends it again,"
-                        + " unless it is evicted first.");
+                        + " the present login may not write the document. A login that may write it sends it again.");
         log.warn("{} See system:losses", loss.detail());
         List<Loss> losses = documents.stream().map(loss::withDocument).toList();
         host.writer().submit(head -> head.addLosses(losses), decided -> {

@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * other copy, a server is only asked whether it has the changes already: by a digest of this store's own events. A
  * server that responds with NEED has admitted this peer's write, so only the author's login restricts the copy then.
  *
+ * <p>A carried copy has usually reached the server on another path, so a server too gets its digest first, and no CUT waits
+ * for that. A neighbour is offered only the carried copies that it selects, each once.
+ *
  * <p>The maps hold at most one entry for each retained document. Loop only.
  */
 final class RetainedOffers {
@@ -79,6 +82,11 @@ final class RetainedOffers {
     private final List<DocumentKey> postponed = new ArrayList<>();
 
     private long askedBytes;
+    private final CarriedBacklog carried = new CarriedBacklog();
+
+    /** Earlier sessions have offered a neighbour the copies that were carried up to this commit. */
+    private long carriedOfferedUpTo;
+
     private final Backoff backoff = new Backoff(FIRST_RETRY_MS, RETRY_MS_MAX);
     private final CoalescingTimer retryTimer;
 
@@ -125,6 +133,11 @@ final class RetainedOffers {
                 new CoalescingTimer(context.timers(), () -> context.session().event(this::retry));
     }
 
+    /** @param commit that of the resume token, if it covers all subscriptions; otherwise 0 */
+    void onResume(long commit) {
+        carriedOfferedUpTo = remote.isServer() ? 0 : commit;
+    }
+
     /** Called after a commit that has evicted documents, and may have retained some. */
     void onEviction() {
         if (scan == Scan.CAUGHT_UP) {
@@ -134,6 +147,7 @@ final class RetainedOffers {
 
     /** Offers all documents again, because the remote peer's subscriptions or our sync scopes have changed. */
     void restart(boolean isUnitInFlight) {
+        carriedOfferedUpTo = 0;
         if (isUnitInFlight) {
             scan = Scan.RESTART_PENDING;
         } else {
@@ -183,7 +197,8 @@ final class RetainedOffers {
                 return false;
             }
             position = entry;
-            if (lanes.covers(entry.key().collection()) && !isIn(open, entry) && !isIn(refused, entry)) {
+            boolean wasOffered = entry.commit() <= carriedOfferedUpTo && round.retained.carriedSinceMs(entry) != null;
+            if (!wasOffered && lanes.covers(entry.key().collection()) && !isIn(open, entry) && !isIn(refused, entry)) {
                 round.offer(entry.key(), Step.START);
             }
         }
@@ -222,10 +237,25 @@ final class RetainedOffers {
             boolean mayWrite = context.access().mayWriteTo(remote, key);
             if (wanted != Step.START) {
                 send(key, wanted, permitted);
+            } else if (!all.isEmpty() && all.stream().allMatch(Copy::isCarried)) {
+                offerCarried(all.getFirst(), mayWrite);
             } else if (mayWrite && !permitted.isEmpty()) {
-                send(key, remote.isServer() ? Step.COPY_IF_SELECTED : Step.FIRST_DIGEST, permitted);
+                boolean isSentAtOnce = remote.isServer() && !permitted.stream().allMatch(Copy::isCarried);
+                send(key, isSentAtOnce ? Step.COPY_IF_SELECTED : Step.FIRST_DIGEST, permitted);
             } else if (!all.isEmpty() && remote.isServer()) {
                 ask(key, all);
+            }
+        }
+
+        private void offerCarried(Copy copy, boolean mayWrite) {
+            DocumentKey key = copy.record().key();
+            if (remote.isServer() ? !carried.admit(copy.record()) : !lanes.selects(copy.record())) {
+                return;
+            }
+            if (mayWrite) {
+                send(key, Step.FIRST_DIGEST, List.of(copy));
+            } else if (remote.isServer()) {
+                ask(key, List.of(copy));
             }
         }
 
@@ -236,6 +266,7 @@ final class RetainedOffers {
         private boolean isPermittedByAuthor(Copy copy) {
             DocumentKey key = copy.record().key();
             return isPresent(copy)
+                    || copy.isCarried()
                     || authors.computeIfAbsent(copy.user(), this::permissionsOf).mayWrite(key.collection(), key.id());
         }
 
@@ -273,7 +304,7 @@ final class RetainedOffers {
             for (Copy copy : copies) {
                 Record record = copy.record();
                 if (sent == Step.OWN_EVENTS_DIGEST
-                        ? stream().writeDigest(record, own.versionToDeliver(record))
+                        ? stream().writeDigest(record, copy.isCarried() ? record.vv() : own.versionToDeliver(record))
                         : stream().write(record, Known.NOTHING, sent != Step.COPY)) {
                     written.add(copy);
                 } else if (isPresent(copy)) {
@@ -410,6 +441,7 @@ final class RetainedOffers {
             }
         });
         closed.clear();
+        postponed.addAll(carried.onAck());
         postponed.forEach(key -> queued.putIfAbsent(key, Step.START));
         postponed.clear();
         release(confirmed);

@@ -256,6 +256,7 @@ public final class Sender {
                 };
                 startLane(lane, start, resume, snapshot);
             }
+            retained.onResume(isTokenIntact && !lanes.hasBackfill() ? resume.commit() : 0);
         }
         lanes.assertPlacement(subscriptions.all());
         context.setAside()

@@ -8,6 +8,7 @@ import io.ibid.core.store.hidden.HiddenCopies.Suspended;
 import io.ibid.core.store.image.Absences;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.progress.Deliveries;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The undelivered changes and deletions: those in stored documents, and those in the retained copies of all users. Any
+ * The undelivered changes and deletions: those in stored documents, and those in the retained copies of all holders. Any
  * thread.
  */
 final class UndeliveredDocuments implements UndeliveredSource {
@@ -56,7 +57,8 @@ final class UndeliveredDocuments implements UndeliveredSource {
 
         /** Returns true, so that the scan continues. */
         boolean add(int user, Record record, boolean isCopy) {
-            String reason = user == present ? deliveries.refusal(record) : Undelivered.OTHER_USER;
+            boolean isCarried = user == HiddenKeys.CARRIED;
+            String reason = user == present ? deliveries.refusal(record) : isCarried ? null : Undelivered.OTHER_USER;
             List<Undelivered> rows = reason == null ? waiting : stuck;
             return rows.add(new Undelivered(
                     record.isTombstone() ? Undelivered.Kind.DELETION : Undelivered.Kind.CHANGE,
@@ -65,7 +67,8 @@ final class UndeliveredDocuments implements UndeliveredSource {
                     isCopy,
                     Objects.requireNonNullElse(reason, Undelivered.WAITING),
                     userIds.get(user),
-                    record.sizeBytes()));
+                    record.sizeBytes(),
+                    isCarried));
         }
 
         List<Undelivered> rows() {

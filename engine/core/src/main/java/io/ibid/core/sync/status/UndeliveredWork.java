@@ -1,6 +1,7 @@
 package io.ibid.core.sync.status;
 
 import io.ibid.core.platform.Hex;
+import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.UndeliveredSource;
 import io.ibid.core.store.hidden.HiddenCopies.Size;
@@ -9,6 +10,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -34,7 +36,10 @@ public final class UndeliveredWork implements UndeliveredSource {
 
     @Override
     public List<Undelivered> list(Published now) {
-        return sources.stream().flatMap(source -> source.list(now).stream()).toList();
+        return sources.stream()
+                .flatMap(source -> source.list(now).stream())
+                .sorted(Comparator.comparing(Undelivered::isCarried))
+                .toList();
     }
 
     @Override
@@ -75,6 +80,9 @@ public final class UndeliveredWork implements UndeliveredSource {
                     work.isHidden() && (!isUserPresent || work.reason().equals(Undelivered.OTHER_USER));
             row.put("attachment_id", Value.of((isMasked ? blob.masked() : blob).toString()));
         }
+        if (work.isCarried()) {
+            row.put(SystemTarget.CARRIED, Value.TRUE);
+        }
         Value.Struct names = row.build();
         Value.Struct.Builder all = Value.Struct.builder();
         for (int i = 0; i < names.size(); i++) {
@@ -85,7 +93,8 @@ public final class UndeliveredWork implements UndeliveredSource {
                 .put("state", Value.of(work.isHidden() ? "hidden" : "visible"))
                 .put("reason", Value.of(work.reason()))
                 .put("bytes", Value.of(work.bytes()))
-                .build();
+                .build()
+                .with(SystemTarget.CARRIED, Value.of(work.isCarried()));
     }
 
     /**

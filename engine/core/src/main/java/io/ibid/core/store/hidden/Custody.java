@@ -1,0 +1,97 @@
+package io.ibid.core.store.hidden;
+
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.image.ChangeValue;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.image.LossTable;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.Ablation;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a device must carry a document that it evicts: keep a copy until a server confirms it, although the
+ * present user has no undelivered change in it. The device that wrote it may be gone, so a neighbour's copy proves
+ * nothing. Confined to one thread.
+ */
+public final class Custody {
+    private final Image image;
+    private final DeliveryStatus delivery;
+
+    /** Read on first use. */
+    private @Nullable Permissions permissions;
+
+    /** Read on first use. */
+    private @Nullable WriteRightsHistory rightsHistory;
+
+    /** Read on first use. */
+    private @Nullable Set<DocumentKey> lostByServer;
+
+    public Custody(Image image, DeliveryStatus delivery) {
+        this.image = image;
+        this.delivery = delivery;
+    }
+
+    /** Whether no server is known to have a stored version that the app evicts. */
+    public boolean mustCarry(Record record) {
+        return mustCarry(record, this::mayWrite);
+    }
+
+    /** As {@link #mustCarry(Record)}, for an eviction by a login, whose predecessor may have sent the version. */
+    public boolean mustCarryHidden(Record record) {
+        return mustCarry(record, key -> mayWrite(key) || rightsHistory().coversLately(key));
+    }
+
+    /** @param wasSent whether sync has sent the document. An acknowledgement also passes those that it withholds */
+    private boolean mustCarry(Record record, Predicate<DocumentKey> wasSent) {
+        DocumentKey key = record.key();
+        if (!delivery.endsAtServer(key.collection())
+                || delivery.answersForAllAuthors()
+                || record.isLocalSeed()
+                || Ablation.NO_CUSTODY.isOn()) {
+            return false;
+        }
+        ChangeValue entry = ChangeValue.of(image, record);
+        if (entry.lastOwnCommit(record) > 0 && (delivery.refusal(record) != null || isLostByServer(key))) {
+            return true; // a restored server may lack even a version that came from it
+        }
+
+        StoreId origin = entry.origin(image.names());
+        if ((origin != null && delivery.endsAt(origin, key.collection())) || isSignedByServer(entry)) {
+            return false;
+        }
+        // Sync sends a version that this store has written even without the right, and learns of its refusal.
+        return !delivery.isSettled(record, record.commit()) || (entry.isReceived() && !wasSent.test(key));
+    }
+
+    private static boolean isSignedByServer(ChangeValue entry) {
+        return entry.signed().stream()
+                .anyMatch(version -> version.isCurrent() && !version.signature().isOfDevice());
+    }
+
+    private boolean isLostByServer(DocumentKey key) {
+        if (lostByServer == null) {
+            lostByServer = LossTable.documents(image.snapshot(), Loss.SERVER_ROLLBACK);
+        }
+        return lostByServer.contains(key);
+    }
+
+    private boolean mayWrite(DocumentKey key) {
+        if (permissions == null) {
+            permissions = LoginTable.presentPermissions(image);
+        }
+        return permissions.mayWrite(key.collection(), key.id());
+    }
+
+    private WriteRightsHistory rightsHistory() {
+        if (rightsHistory == null) {
+            rightsHistory = WriteRightsHistory.of(image);
+        }
+        return rightsHistory;
+    }
+}
