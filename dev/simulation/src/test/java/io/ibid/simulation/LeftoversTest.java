@@ -122,6 +122,8 @@ class LeftoversTest {
 
     @Test
     void purge_records_are_scanned_only_once_they_expire() {
+        lab.server.database().parameters().set("purge_record_retention_days", Value.of(730));
+        lab.server.database().parametersChanged();
         drain(lab.server, 300);
         device.peer().die(false);
         lab.pass(40 * DAY_SECONDS);
