@@ -71,6 +71,9 @@ public final class SimulateCommand implements Callable<Integer> {
      */
     private static final int COVERAGE_RUNS = 200;
 
+    /** From this many storms on, each invariant must have checked its minimum share. */
+    private static final int SHARE_RUNS = 1_000;
+
     private static final int PEERS_MAX = 1_000;
     private static final int DOCUMENTS = 1_000;
     private static final int VIOLATION_CHARACTERS_MAX = 120;
@@ -248,6 +251,22 @@ public final class SimulateCommand implements Callable<Integer> {
         }
         if (checksCoverage) {
             requireAll(messages);
+        }
+        if (isStormy
+                && thresholds == null
+                && !inShops
+                && !hasRadios
+                && peersOfEach == 0
+                && range[1] - range[0] >= SHARE_RUNS - 1) {
+            requireMinimums(shares);
+        }
+    }
+
+    /** Fails if the oracles have exempted too many documents, because the storms then prove less than they seem to. */
+    private static void requireMinimums(SortedMap<String, Shares.Share> shares) {
+        List<String> shortfalls = Shares.shortfalls(shares);
+        if (!shortfalls.isEmpty()) {
+            throw CommandFailure.failure("no invariant was violated, but " + String.join("; ", shortfalls));
         }
     }
 

@@ -12,6 +12,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -170,6 +171,20 @@ class FurtherSubscriptionTest {
 
         assertThat(heldSteps(lab)).hasAtLeastOneElementOfType(HeldStep.AskOfQueries.class);
         assertThat(Lab.field(tasks.device, "tasks", "other", "k")).isEqualTo("-2");
+    }
+
+    @Test
+    void a_peer_that_cannot_answer_by_query_gets_the_plain_request() {
+        Tasks tasks = new Tasks(new Lab(), 200, true);
+        tasks.device.die(false);
+        tasks.device.capabilities = OptionalCapabilities.WITHOUT_HELD_BY_QUERY;
+        tasks.lab.start(tasks.device, List.of(tasks.server));
+
+        tasks.holdingAll().costOf(OTHER);
+
+        assertThat(heldSteps(tasks.lab))
+                .startsWith(new HeldStep.Ask(1), new HeldStep.ListRequest(), HeldStep.Listing.ofNoCandidates())
+                .doesNotHaveAnyElementsOfTypes(HeldStep.AskOfQueries.class);
     }
 
     private static List<HeldStep> heldSteps(Lab lab) {

@@ -14,7 +14,9 @@ public enum OptionalCapabilities {
     /** The peer gets no signatures, so it stores what a regional server or a device of release 0.2.0 stores. */
     UNSIGNED(Message.Hello.SIGNED_VERSIONS | Message.Hello.PERMITS),
     /** The peer has release 0.6.0, or a login that such a server has issued. */
-    WITHOUT_PERMITS(Message.Hello.PERMITS);
+    WITHOUT_PERMITS(Message.Hello.PERMITS),
+    /** The peer has release 0.6.0, so each HELD request concerns all its queries. */
+    WITHOUT_HELD_BY_QUERY(Message.Hello.HELD_BY_QUERY);
 
     private final long lacking;
 

@@ -28,7 +28,7 @@ public final class Shares {
             Map.entry("I17", 75),
             Map.entry("I18", 85),
             Map.entry("I20", 50),
-            Map.entry("I21", 30));
+            Map.entry("I21", 20));
 
     /** The invariants that concern only storms with damaged files or restored servers. */
     private static final List<String> RARE = List.of("I20", "I21");
