@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An earlier release prints the setup and creates a connector, which this build continues. */
+/** Release 0.6.0 prints the setup and creates a connector, which this build continues. */
 @Tag("long")
 class PostgresUpgradeTest {
     private static final String SCHEMA = """
@@ -44,8 +44,8 @@ class PostgresUpgradeTest {
     PostgresUpgradeTest() throws Exception {}
 
     @Test
-    void a_connector_of_0_4_0_continues_without_a_resync_or_a_new_setup() throws Exception {
-        classPath = ReleasedBuild.V0_4_0.classPath(folder);
+    void a_connector_of_0_6_0_continues_without_a_resync_or_a_new_setup() throws Exception {
+        classPath = ReleasedBuild.V0_6_0.classPath(folder);
         Path data = folder.resolve("server");
         try (LocalPostgres postgres = Shop.startPostgres();
                 Fixture servers = new Fixture();
@@ -68,8 +68,8 @@ class PostgresUpgradeTest {
             assertThat(shop.sql("SELECT shelf FROM stock; TABLE accounts ORDER BY id; TABLE visits ORDER BY id"))
                     .containsExactly("6", "1|13.7500", "2|7.2500", "3|1.0000", "1|1|pending", "101|1|office");
             shop.awaitDocument(till, "SELECT note FROM visits WHERE _id = 101", "{\"note\":\"office\"}");
-            shop.awaitDocument(till, "SELECT balance FROM accounts WHERE _id = 1", "{\"balance\":\"13.7500\"}");
-            shop.awaitDocument(till, "SELECT balance FROM accounts WHERE _id = 2", "{\"balance\":\"7.2500\"}");
+            shop.awaitDocument(till, "SELECT balance FROM accounts WHERE _id = 1", "{\"balance\":13.75}");
+            shop.awaitDocument(till, "SELECT balance FROM accounts WHERE _id = 2", "{\"balance\":7.25}");
             assertThat(till.execute("SELECT * FROM " + Shop.REJECTIONS)).isEmpty();
 
             assertRejectsAWrite(shop, till);
