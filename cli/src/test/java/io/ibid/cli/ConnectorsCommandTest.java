@@ -2,6 +2,9 @@ package io.ibid.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.value.Value;
+import io.ibid.core.value.Json;
+import java.util.stream.Stream;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.Server;
@@ -87,6 +90,46 @@ final class ConnectorsCommandTest {
 
         assertThat(result.code()).isEqualTo(2);
         assertThat(result.err()).contains("shop.yaml", error);
+    }
+
+    @Test
+    @Tag("long")
+    void revoking_the_key_that_set_the_address_pauses_the_connector() throws Exception {
+        Programs.require("postgres", LocalPostgres.find());
+        try (LocalPostgres postgres = LocalPostgres.create("fsync=off");
+                OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(folder.resolve("demo"), "demo"));
+                Server server = Server.start(database, new ServerOptions("127.0.0.1", 0).operatorKey(KEY))) {
+            url = "http://127.0.0.1:" + server.port();
+            String address = "--postgres=" + postgres.url(DATABASE);
+            String password = "--password-file=" + postgres.passwordFile();
+            postgres.sql(DATABASE, "CREATE TABLE t (id int PRIMARY KEY);" + local("connectors", "setup", "shop", "--user=postgres", "--table=t").out());
+            withKey(KEY, "feeds", "hosts", "--allow=127.0.0.1");
+            withKey(newAdminKey("first"), "connectors", "create", "shop", "--table=t", address, password);
+            withKey(KEY, "connectors", "update", "shop", "--retention=2MiB");
+
+            withKey(KEY, "keys", "revoke", "first");
+            withKey(KEY, "dql", "INSERT INTO t DOCUMENTS ({'_id': 1})");
+            Wait.until(() -> withKey(KEY, "connectors", "show", "shop").contains("was revoked"));
+            assertThat(postgres.sql(DATABASE, "TABLE t")).isEmpty();
+
+            withKey(newAdminKey("second"), "connectors", "update", "shop", address);
+            Wait.until(() -> postgres.sql(DATABASE, "TABLE t").equals(List.of("1")));
+
+            withKey(KEY, "keys", "revoke", "second");
+            withKey(KEY, "connectors", "delete", "shop", "--force");
+            assertThat(postgres.sql(DATABASE, "SELECT slot_name FROM pg_replication_slots")).isEmpty();
+        }
+    }
+
+    private String newAdminKey(String name) {
+        Value created = Json.parse(withKey(KEY, "keys", "create", "--name=" + name, "--role=admin", "--format=json"));
+        return ((Value.Text) ((Value.Struct) created).get("key")).value();
+    }
+
+    private String withKey(String key, String... words) {
+        Result result = local(Stream.concat(Stream.of(words), Stream.of("--url=" + url, "--api-key=" + key)).toArray(String[]::new));
+        assertThat(result.code()).as(result.err()).isZero();
+        return result.out();
     }
 
     @Test

@@ -4,6 +4,7 @@ import static io.helidon.http.Method.DELETE;
 import static io.helidon.http.Method.GET;
 import static io.helidon.http.Method.POST;
 
+import io.ibid.server.feed.ConnectorType;
 import io.helidon.webserver.websocket.WsRouting;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
@@ -163,7 +164,7 @@ final class Features {
         }
         SinkTypes sinks = new SinkTypes(options.sinkTypes());
         PerDatabase<Feeds> feeds = addFeeds(sinks, keys);
-        PerDatabase<Connectors> connectors = addConnectors();
+        PerDatabase<Connectors> connectors = addConnectors(keys);
         addHold(new RestoreHoldHandler(databases, keys, feeds, connectors, audit));
         AuditHandler audits = new AuditHandler(audit, cluster == null ? target -> Map.of() : cluster::getFromOthers);
         addAdministration(audits);
@@ -310,9 +311,9 @@ final class Features {
         return feeds;
     }
 
-    private PerDatabase<Connectors> addConnectors() {
+    private PerDatabase<Connectors> addConnectors(PerDatabase<ApiKeys> keys) {
         PerDatabase<Connectors> connectors = databases.attach(
-                database -> new Connectors(database.open(), () -> FeedHosts.of(database.configuration())));
+                database -> new Connectors(database.open(), () -> FeedHosts.of(database.configuration()), ConnectorType::load, keys.of(database)::isRevoked));
         databases.attach(database -> new ConnectorMeters(metrics.registry(), database.id(), connectors.of(database)));
         if (cluster != null) {
             // Only the leader knows a database's connectors, so another server may have let it be dropped.
@@ -323,7 +324,7 @@ final class Features {
                 }
             });
         }
-        ConnectorsHandler handler = new ConnectorsHandler(connectors, audit);
+        ConnectorsHandler handler = new ConnectorsHandler(connectors, keys, audit);
         routes.add(Route.database(POST, "/api/v5/connectors", handler::create));
         routes.add(Route.database(GET, "/api/v5/connectors", handler::list));
         routes.add(Route.database(GET, "/api/v5/connectors/{name}", handler::show));

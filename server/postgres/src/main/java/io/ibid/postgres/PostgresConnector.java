@@ -1,5 +1,11 @@
 package io.ibid.postgres;
 
+import io.ibid.postgres.table.RepeatedTriggers;
+import io.ibid.postgres.session.OptionsBackup;
+import org.jspecify.annotations.Nullable;
+import io.ibid.core.value.Value;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.ibid.core.error.IbidException;
 import io.ibid.postgres.pull.Puller;
 import io.ibid.postgres.push.Pusher;
@@ -28,6 +34,8 @@ import java.util.UUID;
 
 /** One connector of an open database, which runs one {@link ConnectorSession} after another. */
 final class PostgresConnector implements Connector {
+    private static final Logger LOG = LoggerFactory.getLogger(PostgresConnector.class);
+
     private final ConnectorStore store;
     private final Runnable requireAllowed;
     private final TaskScheduler scheduler;
@@ -84,10 +92,35 @@ final class PostgresConnector implements Connector {
     }
 
     @Override
-    public void releaseSlot() {
+    public void checkResync(Keep keep) {
+        if (keep == Keep.IBID && RepeatedTriggers.arePossible(session.settings().tables())) {
+            try (Connection sql = session.connect()) {
+                RepeatedTriggers.requireNone(sql, session.settings().tables());
+            } catch (SQLException e) {
+                throw Fields.invalid("the triggers cannot be checked, because " + SqlErrors.describe(e));
+            }
+        }
+    }
+
+    @Override
+    public Value.@Nullable Struct findLostUpdate() {
         try (Connection sql = session.connect()) {
-            session.positions().release(sql);
-            session.ledger().removeAll(sql);
+            return new OptionsBackup(session, sql).findLostUpdate();
+        } catch (SQLException | IbidException e) {
+            // The pull compares the options too, and halts if PostgreSQL has newer ones.
+            LOG.info("Cannot read the options of {} from PostgreSQL before its resync: {}", session, e.getMessage());
+            return null;
+        }
+    }
+
+    @Override
+    public void releaseSlot(Runnable requireAllowedHost) {
+        try {
+            requireAllowedHost.run();
+            try (Connection sql = session.settings().connect()) {
+                session.positions().release(sql);
+                session.ledger().removeAll(sql);
+            }
         } catch (SQLException e) {
             throw slotRemains(SqlErrors.describe(e));
         } catch (IbidException e) {

@@ -1,5 +1,6 @@
 package io.ibid.postgres;
 
+import io.ibid.postgres.table.RepeatedTriggers;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.postgres.change.ColumnValues;
@@ -110,6 +111,10 @@ public final class PostgresConnectorType implements ConnectorType {
         for (String name : ColumnValues.names(changes.with(KEEP, Value.MISSING))) {
             changed = changed.with(name, changes.get(name));
         }
+        if (TableChoice.FIELDS.stream().anyMatch(request::has)) {
+            long last = new Fields(stored).number(StoredConfiguration.OPTIONS_VERSION, 0, Long.MAX_VALUE, 0);
+            changed = changed.with(StoredConfiguration.OPTIONS_VERSION, Value.of(Math.max(last + 1, scheduler.nowMs())));
+        }
         if (!changed.get("name").equals(stored.get("name"))) {
             throw Fields.invalid("a connector keeps its name");
         }
@@ -181,6 +186,10 @@ public final class PostgresConnectorType implements ConnectorType {
                 if (isNew && keep == null && ConnectedDocuments.hasDocuments(database, table.collection())) {
                     requireUploadable(sql, table);
                 }
+            }
+            if (keep == Connector.Keep.IBID) {
+                List<TableChoice> added = update.changed().stream().filter(table -> update.earlier(table) == null).toList();
+                RepeatedTriggers.requireNone(sql, added);
             }
             return recording;
         } catch (SQLException e) {

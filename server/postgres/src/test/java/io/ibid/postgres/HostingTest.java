@@ -102,7 +102,7 @@ class HostingTest extends ConnectorFixture {
 
     @Tag("long")
     @Test
-    void bytes_that_are_not_utf8_halt_with_a_remedy_that_works() throws Exception {
+    void a_row_that_is_not_utf8_is_listed_until_it_is_corrected() throws Exception {
         sql("CREATE DATABASE ascii ENCODING 'SQL_ASCII' TEMPLATE template0");
         try (Connection ascii = DriverManager.getConnection(postgres.jdbcUrl("ascii"))) {
             Sql.execute(ascii, STOCK);
@@ -110,20 +110,16 @@ class HostingTest extends ConnectorFixture {
                     ascii,
                     LocalPostgres.asPlainOwner(SetupSql.of("shop", LocalPostgres.USER, List.of("stock"), List.of())));
             Value.Struct request = request(LocalPostgres.USER, "ascii", "");
-            assertThat(new PostgresConnectorType().warnings(new Fields(request)))
-                    .singleElement()
-                    .asString()
-                    .contains("SQL_ASCII");
+            Sql.execute(ascii, "INSERT INTO stock VALUES (1, 0, E'caf\\xe9'), (2, 0, 'thé')");
             connectors.create(request, Role.ADMIN);
             awaitState(Connector.State.STREAMING);
 
-            Sql.execute(ascii, "INSERT INTO stock VALUES (1, 0, E'caf\\xe9'), (2, 0, 'tea')");
-            awaitState(Connector.State.HALTED);
-            assertThat(Objects.requireNonNull(progress().problem()).remedy()).contains("correct or delete the rows");
+            Sql.execute(ascii, "INSERT INTO stock VALUES (3, 0, E'\\xff'), (4, 0, '\uFFFD')");
+            awaitDocuments("SELECT note FROM stock ORDER BY _id", "{'note':'thé'}", "{'note':'\uFFFD'}");
+            awaitDocuments("SELECT _id.id AS id FROM connector_rejections WHERE sqlState = '54000' ORDER BY _id.id", "{'id':1}", "{'id':3}");
 
             Sql.execute(ascii, "UPDATE stock SET note = 'café' WHERE id = 1");
-            connectors.resync("shop", Connector.Keep.POSTGRES);
-            awaitDocuments("SELECT note FROM stock", "{'note':'café'}", "{'note':'tea'}");
+            awaitDocuments("SELECT note FROM stock WHERE _id = 1", "{'note':'café'}");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ibid.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
@@ -33,8 +34,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rolls PostgreSQL or the server back. The test's thread runs the connector's steps. */
 class RollbackTest extends BacklogFixture {
+    /** Selects the listings of the values that PostgreSQL had before its rollback. */
+    private static final String ROLLED_BACK = "message LIKE '%it had these before its rollback%'";
+
     private static final String LISTED =
-            "SELECT _id.id AS id, `values`.note AS note, increments.shelf AS n FROM connector_rejections ORDER BY _id.id, n";
+            "SELECT _id.id AS id, `values`.note AS note, increments.shelf AS n FROM connector_rejections WHERE NOT (" + ROLLED_BACK + ") ORDER BY _id.id, n";
 
     @TempDir
     private Path backup;
@@ -69,6 +73,54 @@ class RollbackTest extends BacklogFixture {
 
         assertStock("(1,100,old)", "(2,100,new)", "(3,100,old)");
         assertListed();
+        assertRolledBack("{'id':1,'v':{'note':'lost'}}", "{'id':2,'v':{'note':'old'}}", "{'id':9,'v':{'shelf':0}}");
+        retryAll();
+        assertStock("(1,100,old)", "(2,100,new)", "(3,100,old)");
+    }
+
+    @Test
+    @Tag("long")
+    void a_restored_server_takes_the_newer_options_from_postgres() throws Exception {
+        backUp(true);
+        connectors.update("shop", json("{'tables':{'stock':{'counters':['shelf'],'omit':['note']}}}"), Role.ADMIN);
+        settle();
+        sql("UPDATE stock SET note = 'secret'; INSERT INTO sales VALUES ('secret')");
+        reopen(backup);
+
+        resync(Connector.Keep.POSTGRES);
+
+        assertThat(dql("SELECT note FROM stock")).hasSize(3).containsOnly(Value.Struct.EMPTY);
+        assertThat(dql("SELECT * FROM sales")).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void a_resync_that_could_not_read_the_newer_options_halts() throws Exception {
+        backUp(true);
+        connectors.update("shop", json("{'tables':{'stock':{'omit':['note']}}}"), Role.ADMIN);
+        settle();
+        reopen(backup);
+        FeedHosts all = allowed;
+        allowed = new FeedHosts(List.of());
+        connectors.resync("shop", Connector.Keep.POSTGRES);
+        allowed = all;
+
+        waiting().untilTrue(() -> {
+            step(ConnectorTask.Kind.PULL);
+            return progress().state() == Connector.State.HALTED;
+        });
+        assertThat(progress().problem().error()).contains("options were updated");
+    }
+
+    @Test
+    @Tag("long")
+    void keeping_ibid_is_refused_while_a_trigger_would_count_twice() throws Exception {
+        sql(trigger("sales", "UPDATE public.stock SET shelf = shelf - 1"));
+
+        assertThatThrownBy(() -> connectors.resync("shop", Connector.Keep.IBID)).hasMessageContaining("count its effect twice");
+
+        sql("ALTER TABLE sales DISABLE TRIGGER obstacle");
+        resync(Connector.Keep.IBID);
     }
 
     @Test
@@ -958,6 +1010,11 @@ class RollbackTest extends BacklogFixture {
                 .isEqualTo(sql("SELECT to_json(stock) FROM stock ORDER BY id").stream()
                         .map(Json::parse)
                         .toList());
+    }
+
+    private void assertRolledBack(String... expected) {
+        assertThat(dql("SELECT _id.id AS id, `values` AS v FROM connector_rejections WHERE " + ROLLED_BACK + " ORDER BY _id.id"))
+                .isEqualTo(Stream.of(expected).map(ConnectorFixture::json).toList());
     }
 
     private void assertListed(String... expected) {

@@ -45,8 +45,29 @@ class TableOptionsTest extends ConnectorFixture {
     }
 
     @Test
+    void a_reference_to_a_row_of_another_tenant_is_rejected_unless_its_table_is_shared() throws Exception {
+        sql("""
+                CREATE TABLE t (id int PRIMARY KEY, shop text, parent int REFERENCES t);
+                INSERT INTO t VALUES (1, 'a'), (2, 'b'), (3, NULL)""");
+        connectWith("{'id':['shop','id']}");
+        dql("""
+                INSERT INTO t DOCUMENTS ({'_id':{'shop':'a','id':4},'parent':2}), ({'_id':{'shop':'a','id':5},'parent':1}),
+                  ({'_id':{'shop':'a','id':6},'parent':3})""");
+        dql("UPDATE t SET parent = 2 WHERE _id.id = 1");
+        awaitConfirmation();
+
+        assertThat(rows()).containsExactly("(1,a,)", "(2,b,)", "(3,,)", "(5,a,1)", "(6,a,3)");
+        awaitRejections("{'s':'IB009','v':{'parent':2}}", "{'s':'IB009','v':{'parent':2}}");
+
+        connectors.update("shop", json("{'tables':{'t':{'id':['shop','id'],'shared':true}}}"), Role.ADMIN);
+        dql("UPDATE t SET parent = 2 WHERE _id.id = 1");
+        awaitConfirmation();
+        assertThat(rows()).contains("(1,a,2)");
+    }
+
+    @Test
     @Tag("long")
-    void a_field_cannot_name_another_tenant_and_a_reference_without_the_tenant_is_warned_of() throws Exception {
+    void a_field_cannot_name_another_tenant_and_a_table_without_the_tenant_is_warned_of() throws Exception {
         sql("""
                 CREATE TABLE t (id int PRIMARY KEY, shop text, loose int REFERENCES t, tight int, UNIQUE (shop, id),
                   FOREIGN KEY (shop, tight) REFERENCES t (shop, id));
@@ -59,10 +80,11 @@ class TableOptionsTest extends ConnectorFixture {
         awaitRejections("{'s':'25006','v':{'shop':'b'}}", "{'s':'25006','v':{'shop':'b'}}");
         awaitDocuments("SELECT _id.id AS id, shop FROM t ORDER BY _id", "{'id':1}", "{'id':3,'shop':'a'}");
         assertThat(rows()).containsExactly("(1,a,,)", "(3,a,,)");
-        assertThat(new PostgresConnectorType().warnings(new Fields(request("{'id':['shop','id']}"))))
+        sql("CREATE TABLE line (id int PRIMARY KEY, loose int REFERENCES t)");
+        assertThat(new PostgresConnectorType().warnings(new Fields(request("{'id':['shop','id']},'line':{}"))))
                 .singleElement()
                 .asString()
-                .contains("t_loose_fkey of public.t lacks shop");
+                .contains("line_loose_fkey of public.line lacks shop");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ibid.server.feed;
 
+import io.ibid.core.value.Value;
 import io.ibid.server.http.Fields;
 import java.time.Instant;
 import java.util.List;
@@ -71,15 +72,26 @@ public interface Connector {
     /** Stores that the first copy is due. Called once, after the feed's creation. */
     void requestFirstCopy() throws InterruptedException;
 
+    /**
+     * Checks that a resync which keeps this side would count no write twice.
+     *
+     * @throws io.ibid.core.error.IbidException {@code validation/invalid} with the cause
+     */
+    void checkResync(Keep keep);
+
+    /** Returns the request that repeats the updates of the tables which a restore of this server has lost, or null. */
+    Value.@Nullable Struct findLostUpdate();
+
     /** Stores that a resync is due. The connector must be stopped. */
     void requestResync(Keep keep) throws InterruptedException;
 
     /**
      * Drops the replication slot. The connector must be stopped.
      *
+     * @param requireAllowedHost throws if PostgreSQL must not be contacted
      * @throws io.ibid.core.error.IbidException {@code validation/invalid} with the cause
      */
-    void releaseSlot();
+    void releaseSlot(Runnable requireAllowedHost);
 
     /** Lists the changes that are pending or wait as rejected, before a deletion. The connector must be stopped. */
     void rejectUnconfirmed() throws InterruptedException;

@@ -1,5 +1,6 @@
 package io.ibid.server.feed;
 
+import java.util.function.Predicate;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.core.store.image.Outbox;
@@ -55,6 +56,7 @@ public final class Connectors implements AutoCloseable {
     private final RestoreHold hold;
     private final Supplier<FeedHosts> allowedHosts;
     private final Supplier<@Nullable ConnectorType> types;
+    private final Predicate<String> isKeyRevoked;
     private final NavigableMap<String, Running> byName = new ConcurrentSkipListMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
@@ -70,9 +72,19 @@ public final class Connectors implements AutoCloseable {
         this(database, allowedHosts, ConnectorType::load);
     }
 
-    /** @param types gives null if this program lacks the connector's module */
+    /** Opens the connectors of a database that has no API keys. */
     public Connectors(
             OpenDatabase database, Supplier<FeedHosts> allowedHosts, Supplier<@Nullable ConnectorType> types) {
+        this(database, allowedHosts, types, key -> false);
+    }
+
+    /**
+     * @param types gives null if this program lacks the connector's module
+     * @param isKeyRevoked tests the hash of an API key
+     */
+    public Connectors(
+            OpenDatabase database, Supplier<FeedHosts> allowedHosts, Supplier<@Nullable ConnectorType> types, Predicate<String> isKeyRevoked) {
+        this.isKeyRevoked = isKeyRevoked;
         this.types = types;
         this.database = database;
         this.hold = new RestoreHold(database);
@@ -99,7 +111,14 @@ public final class Connectors implements AutoCloseable {
 
     private Running open(String name, int feed, ConnectorType type) {
         Runnable requireAllowed =
-                () -> requireAllowed(type, definition(name, feed).sink());
+                () -> {
+            Value.Struct configuration = definition(name, feed).sink();
+            requireAllowed(type, configuration);
+            if (configuration.get(SinkSecrets.SET_BY_KEY) instanceof Value.Text(String key) && isKeyRevoked.test(key)) {
+                throw Fields.invalid("the connector is paused, because the API key that set its address was revoked;"
+                        + " check the address, and set it again with `ibid connectors update " + name + " --postgres`");
+            }
+        };
         return new Running(name, feed, type, type.open(database, feed, requireAllowed));
     }
 
@@ -166,8 +185,17 @@ public final class Connectors implements AutoCloseable {
         return running.type.warnings(new Fields(definition(name, running.feed).sink()));
     }
 
-    /** Checks the request against PostgreSQL, stores the connector, and starts its first copy. */
+    /** Creates a connector that belongs to no API key. */
     public ConnectorStatus create(Value.Struct request, Role role) throws InterruptedException {
+        return create(request, role, Value.MISSING);
+    }
+
+    /**
+     * Checks the request against PostgreSQL, stores the connector, and starts its first copy.
+     *
+     * @param key the caller's {@link SinkSecrets#keyOf key}, whose revocation pauses the connector
+     */
+    ConnectorStatus create(Value.Struct request, Role role, Value key) throws InterruptedException {
         ConnectorType type = types.get();
         if (type == null) {
             throw Fields.invalid("this program lacks the module ibid-postgres");
@@ -182,7 +210,7 @@ public final class Connectors implements AutoCloseable {
                 new FeedDefinition.Source(collections),
                 retentionBytes(request),
                 System.currentTimeMillis(),
-                SinkSecrets.withOwners(type, configured, Value.Struct.EMPTY, request, role));
+                SinkSecrets.withOwners(type, configured, Value.Struct.EMPTY, request, role).with(SinkSecrets.SET_BY_KEY, key));
         allowedHosts.get().requireMayChoose(role);
         requireAllowed(type, configured);
         return change(() -> {
@@ -228,26 +256,35 @@ public final class Connectors implements AutoCloseable {
         }
     }
 
-    /** Changes the address, the credentials, the retention or the tables. Only the tables concerned are read. */
+    /** Updates a connector for a caller without an API key. */
     public ConnectorStatus update(String name, Value.Struct request, Role role) throws InterruptedException {
+        return update(name, request, role, Value.MISSING);
+    }
+
+    /**
+     * Changes the address, the credentials, the retention or the tables. Only the tables concerned are read.
+     *
+     * @param key the caller's {@link SinkSecrets#keyOf key}, to which the connector belongs if the request has an address
+     */
+    ConnectorStatus update(String name, Value.Struct request, Role role, Value key) throws InterruptedException {
         return change(() -> {
             Running running = get(name);
             // An invalid request must not interrupt the connector.
             Fields changed =
-                    new Fields(SinkSecrets.plain(updated(running, request, role).sink()));
+                    new Fields(SinkSecrets.plain(updated(running, request, role, key).sink()));
             requireUnused(name, running.type.collections(changed));
             Fields before =
                     new Fields(SinkSecrets.plain(definition(name, running.feed).sink()));
             UnaryOperator<Value.Struct> recording =
                     running.type.check(before, changed, Connector.Keep.of(new Fields(request)), database);
             return whileStopped(running, () -> {
-                FeedDefinition next = updated(running, request, role);
+                FeedDefinition next = updated(running, request, role, key);
                 database.feeds().update(running.feed, next.withSink(recording.apply(next.sink())));
             });
         });
     }
 
-    private FeedDefinition updated(Running running, Value.Struct request, Role role) {
+    private FeedDefinition updated(Running running, Value.Struct request, Role role, Value key) {
         FeedDefinition before = definition(running.name, running.feed);
         SinkSecrets.requireComplete(before.sink(), request);
         Value.Struct configured = running.type.reconfigure(SinkSecrets.plain(before.sink()), request, database);
@@ -255,19 +292,27 @@ public final class Connectors implements AutoCloseable {
             allowedHosts.get().requireMayChoose(role);
         }
         requireAllowed(running.type, configured);
+        Value owner = new Fields(request).has(ConnectorType.POSTGRES) ? key : before.sink().get(SinkSecrets.SET_BY_KEY);
         return new FeedDefinition(
                 before.name(),
                 new FeedDefinition.Source(running.type.collections(new Fields(configured))),
                 before.retentionBytes() - retentionBytes(before.sink()) + retentionBytes(configured),
                 before.createdMs(),
-                SinkSecrets.withOwners(running.type, configured, before.sink(), request, role));
+                SinkSecrets.withOwners(running.type, configured, before.sink(), request, role).with(SinkSecrets.SET_BY_KEY, owner));
     }
 
-    /** Starts to compare all rows with their documents. */
+    /** Starts to compare all rows with their documents, under the newest options of the tables. */
     public ConnectorStatus resync(String name, Connector.Keep keep) throws InterruptedException {
         return change(() -> {
             Running running = get(name);
-            return whileStopped(running, () -> running.connector.requestResync(keep));
+            running.connector.checkResync(keep);
+            Value.Struct lostUpdate = running.connector.findLostUpdate();
+            return whileStopped(running, () -> {
+                if (lostUpdate != null) {
+                    database.feeds().update(running.feed, updated(running, lostUpdate, Role.ADMIN, Value.MISSING));
+                }
+                running.connector.requestResync(keep);
+            });
         });
     }
 
@@ -342,7 +387,8 @@ public final class Connectors implements AutoCloseable {
             return;
         }
         try {
-            running.connector.releaseSlot();
+            // Dropping the slot moves no data, so a revoked key does not prevent it.
+            running.connector.releaseSlot(() -> requireAllowed(running.type, definition(running.name, running.feed).sink()));
         } catch (IbidException e) {
             if (!force) {
                 throw e;

@@ -1,5 +1,6 @@
 package io.ibid.server.feed;
 
+import io.ibid.server.auth.ApiKeys;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
@@ -19,9 +20,11 @@ import java.util.Locale;
  */
 public final class ConnectorsHandler {
     private final PerDatabase<Connectors> connectors;
+    private final PerDatabase<ApiKeys> keys;
     private final AuditLog audit;
 
-    public ConnectorsHandler(PerDatabase<Connectors> connectors, AuditLog audit) {
+    public ConnectorsHandler(PerDatabase<Connectors> connectors, PerDatabase<ApiKeys> keys, AuditLog audit) {
+        this.keys = keys;
         this.connectors = connectors;
         this.audit = audit;
     }
@@ -30,7 +33,7 @@ public final class ConnectorsHandler {
         Value body = exchange.readBody();
         ConnectorStatus created = attempt(
                 "create the connector",
-                () -> of(exchange).create(object(body), exchange.principal().role()));
+                () -> of(exchange).create(object(body), exchange.principal().role(), keyOf(exchange)));
         audit.record(exchange, "connector.create", definition(created).build());
         exchange.sendJson(201, describeWithWarnings(exchange, created));
     }
@@ -64,7 +67,7 @@ public final class ConnectorsHandler {
         ConnectorStatus updated = attempt(
                 "update the connector " + name,
                 () -> of(exchange)
-                        .update(name, object(body), exchange.principal().role()));
+                        .update(name, object(body), exchange.principal().role(), keyOf(exchange)));
         audit.record(exchange, "connector.update", definition(updated).build());
         boolean choosesTables = object(body).indexOf("tables") >= 0;
         exchange.sendJson(200, choosesTables ? describeWithWarnings(exchange, updated) : describe(updated));
@@ -110,6 +113,10 @@ public final class ConnectorsHandler {
             case "false" -> false;
             default -> throw Fields.invalid("the parameter force must be true or false");
         };
+    }
+
+    private Value keyOf(Exchange exchange) {
+        return SinkSecrets.keyOf(exchange.principal(), keys.of(exchange.database()));
     }
 
     private Connectors of(Exchange exchange) {

@@ -108,9 +108,7 @@ public final class FeedsHandler {
         }
         Value key = before.get(SinkSecrets.SET_BY_KEY);
         if (DESTINATION.stream().anyMatch(new Fields(request)::has)) {
-            key = role == Role.OPERATOR
-                    ? Value.MISSING
-                    : Value.of(keys.of(exchange.database()).hashOf(exchange.principal()));
+            key = SinkSecrets.keyOf(exchange.principal(), keys.of(exchange.database()));
         }
         return SinkSecrets.withOwners(type, configured, before, request, role).with(SinkSecrets.SET_BY_KEY, key);
     }

@@ -1,5 +1,7 @@
 package io.ibid.server.feed;
 
+import io.ibid.server.routing.Principal;
+import io.ibid.server.auth.ApiKeys;
 import io.ibid.core.value.Value;
 import io.ibid.server.http.Fields;
 import io.ibid.server.routing.Role;
@@ -14,7 +16,7 @@ final class SinkSecrets {
     /** Names the secret fields that an administrator has set. */
     private static final String SET_BY_ADMIN = "setByAdmin";
 
-    /** Holds the hash of the API key that has set a feed's destination, unless the operator has. */
+    /** Holds the hash of the API key that has set the destination, unless the operator has. */
     static final String SET_BY_KEY = "destinationKey";
 
     /** Names the secret fields that a backup has left out. */
@@ -27,6 +29,11 @@ final class SinkSecrets {
     private static final String DESCRIPTION = "description";
 
     private SinkSecrets() {}
+
+    /** Returns the value of {@link #SET_BY_KEY} for a destination that this caller sets. */
+    static Value keyOf(Principal caller, ApiKeys keys) {
+        return caller.role() == Role.OPERATOR ? Value.MISSING : Value.of(keys.hashOf(caller));
+    }
 
     /** Returns a stored configuration without the fields that this class adds. */
     static Value.Struct plain(Value.Struct stored) {

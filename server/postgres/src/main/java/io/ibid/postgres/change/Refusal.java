@@ -37,6 +37,9 @@ public record Refusal(
     /** The SQLSTATE of a write that means the row of a rejected insert. */
     public static final String ORPHANED = "IB007";
 
+    /** The SQLSTATE of a write that refers to a row of another tenant. */
+    public static final String FOREIGN_TENANT = "IB009";
+
     /** Separates a stored message from the part that follows it. No message contains it. */
     private static final char SEPARATOR = '\u001e';
 
@@ -135,6 +138,7 @@ public record Refusal(
             case "IB005" -> "Insert another document that corrects this one.";
             case ORPHANED ->
                 "Retry the rejected insert, and then this write. If another row has its key, write both again with a new key.";
+            case FOREIGN_TENANT -> "Refer to a row of the same tenant, or give the referenced table the option shared.";
             case "0A000" -> "Remove the rule or the trigger that the message names, or make the table read-only.";
             default ->
                 state.startsWith("22") || state.startsWith("23")
@@ -152,7 +156,7 @@ public record Refusal(
     public boolean mayDependOnOtherRows() {
         return sqlState == null
                 || !(sqlState.startsWith("22")
-                        || Set.of("23502", "23514", "02000", "25006", "40001", "IB005", ORPHANED)
+                        || Set.of("23502", "23514", "02000", "25006", "40001", "IB005", ORPHANED, FOREIGN_TENANT)
                                 .contains(sqlState));
     }
 

@@ -1,5 +1,7 @@
 package io.ibid.postgres.pull;
 
+import io.ibid.postgres.session.OptionsBackup;
+import java.util.LinkedHashSet;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Outbox;
@@ -73,8 +75,8 @@ public final class Puller implements ConnectorTask {
     /** The {@link OvertakenUpdates} of the foreign rows that the push of the same commit has deleted. */
     private final List<SidePut> overtaken = new ArrayList<>();
 
-    /** By collection, why its table must be read again. */
-    private final Map<String, String> gaps = new HashMap<>();
+    /** Why tables must be read again. */
+    private final Set<WalMessage.Gap> gaps = new LinkedHashSet<>();
 
     private Puller(
             ConnectorSession session, Worker worker, Connection sql, ChangeStream stream, ConnectorCheckpoint stored) {
@@ -98,6 +100,7 @@ public final class Puller implements ConnectorTask {
         try (Connection brief = worker.own(session.connect())) {
             session.ledger().open(brief);
             stored = followPublication(session, brief, stored);
+            new OptionsBackup(session, brief).saveOrHalt();
             stored = replaceLostSlot(session, brief, stored);
         }
         if (stored.copy() != null) {
@@ -134,8 +137,7 @@ public final class Puller implements ConnectorTask {
 
     /** Halts unless the history is continuous. A rollback is stored, since the resync that follows discards the anchor. */
     private static void require(ConnectorSession session, HistoryCheck.Continuity history) throws InterruptedException {
-        if (history == HistoryCheck.Continuity.POSTGRES_LACKS_PUSHES
-                || history == HistoryCheck.Continuity.POSTGRES_LACKS_TRANSACTIONS) {
+        if (history.isOfRollback()) {
             session.store().configuration().storeRolledBack(true);
         }
         history.haltIfBroken(session.slot());
@@ -172,11 +174,13 @@ public final class Puller implements ConnectorTask {
         HistoryCheck.Continuity history = session.positions().checkHistory(sql, stored, session.ledger());
         StoredConfiguration configuration = session.store().configuration();
         WalMessage.Begin anchor = stored.pull().anchor();
-        boolean hasLostOnlySlot = history.isOfLostSlot()
-                && !configuration.isRolledBack()
-                && configuration.hasTimeline(Positions.timeline(sql))
-                && (anchor == null || session.positions().wasSeenAround(sql, anchor));
-        if (!hasLostOnlySlot) {
+        if (!history.isOfLostSlot()) {
+            return stored;
+        }
+        if (anchor != null && !session.positions().wasSeenAround(sql, anchor)) {
+            configuration.storeRolledBack(true);
+        }
+        if (configuration.isRolledBack() || !configuration.hasTimeline(Positions.timeline(sql))) {
             return stored;
         }
         LOG.warn("Reading all tables again for {}, because {}", session, history.describe(session.slot()));
@@ -236,7 +240,7 @@ public final class Puller implements ConnectorTask {
         for (boolean isEmpty = true; ; isEmpty = false) {
             switch (stream.read()) {
                 case WalMessage.Begin inner -> throw new AssertionError(inner + " begins inside " + begin);
-                case WalMessage.Gap(String collection, String reason) -> gaps.put(collection, reason);
+                case WalMessage.Gap gap -> gaps.add(gap);
                 case WalMessage.Row(Table table, RowImage image) -> onRow(table, image, xid, confirmation);
                 case WalMessage.Replaced replaced -> onReplaced(replaced, xid, confirmation);
                 case WalMessage.Position row -> {
@@ -347,12 +351,12 @@ public final class Puller implements ConnectorTask {
                 : null;
     }
 
-    private void commit() throws InterruptedException {
+    private void commit() throws SQLException, InterruptedException {
         session.requireAllowed();
         // Before the checkpoint, after which the stream never shows these gaps again.
-        for (Map.Entry<String, String> gap : gaps.entrySet()) {
-            Reread reread = Reread.whole(gap.getValue());
-            store.configuration().updateTables(records -> records.withReread(gap.getKey(), reread));
+        for (WalMessage.Gap gap : gaps) {
+            Reread reread = gap.isTruncation() ? Reread.ofReplacement(gap.reason()) : Reread.whole(gap.reason());
+            store.configuration().updateTables(records -> records.withReread(gap.collection(), reread));
         }
         gaps.clear();
         unconfirmed.confirm(confirmed, settlement);
@@ -362,6 +366,9 @@ public final class Puller implements ConnectorTask {
         PushSettlement settled = settlement;
         boolean hasEchoes = confirmed.isAfter(stored.confirmed());
         Set<String> replaced = store.configuration().tables().replaced();
+        if (!replaced.isEmpty()) {
+            session.ledger().readAuthors(sql);
+        }
         stored = store.writer()
                 .commit(stored, stored.withPull(position).withConfirmed(confirmed), (head, documents) -> {
                     unconfirmed.catchUp(head);

@@ -1,5 +1,6 @@
 package io.ibid.postgres.pull;
 
+import io.ibid.postgres.session.Positions;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.session.ConnectorSession;
@@ -86,8 +87,14 @@ final class Reconciler implements Copy.Documents {
                 planned, UUID.randomUUID().toString(), session.feed().end());
         CopyPlan plan = Objects.requireNonNull(revised.copy());
         Outbox.Position dropped = plan.dropped();
-        if (dropped != null && session.positions().isBehind(sql, dropped.sequence())) {
+        boolean keepsPostgres = plan.kind() == CopyPlan.Kind.KEEP_POSTGRES;
+        if (keepsPostgres ? history.isOfRollback() : dropped != null && session.positions().isBehind(sql, dropped.sequence())) {
             session.store().configuration().storeRolledBack(true);
+        }
+        if (keepsPostgres && session.store().configuration().isRolledBack()) {
+            // Only the documents still have the backend's lost values, so the stream must wait for the comparison.
+            plan = plan.withAtLeast(CopyPlan.Undelivered.BY_LEDGER);
+            revised = revised.withCopy(plan);
         }
         if (hasLedger) {
             session.store().configuration().storeContact(session.ledger().lastContactXid(sql));
@@ -138,6 +145,7 @@ final class Reconciler implements Copy.Documents {
         store(stored.withPull(PullPosition.NONE));
         PullPosition start = PullPosition.at(Copy.begin(sql, replication, session.slot()));
         store(stored.withPull(session.ledger().markReads(ledgerSql, start)));
+        store.configuration().storeTimeline(Positions.timeline(ledgerSql));
     }
 
     private void store(CopyPlan plan) throws InterruptedException {

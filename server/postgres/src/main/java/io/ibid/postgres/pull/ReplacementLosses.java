@@ -18,8 +18,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the writes of devices that a table lacks which has replaced another, as one from a dump has. The ledger describes
- * the earlier table, so only the values can tell. Confined to the pull's thread.
+ * Finds the writes of devices that a table lacks after a TRUNCATE, or after it or a partition was replaced. The ledger describes
+ * the earlier rows, so only the values can tell. Confined to the pull's thread.
  */
 record ReplacementLosses(ConnectorSession session, Unconfirmed unconfirmed) {
     /**
@@ -43,6 +43,7 @@ record ReplacementLosses(ConnectorSession session, Unconfirmed unconfirmed) {
         long nowMs = session.scheduler().nowMs();
         long expiredBeforeMs = session.ledger().expiredBeforeMs(nowMs);
         List<FieldWrite> writes = session.ledger().survivingWrites(record).stream()
+                .filter(write -> !session.ledger().isOfFormerConnector(write))
                 .filter(write -> !listedOtherwise.contains(write.dot()))
                 .filter(write -> HybridClock.milliseconds(write.dot().hlc()) >= expiredBeforeMs)
                 .toList();

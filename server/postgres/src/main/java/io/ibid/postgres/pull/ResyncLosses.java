@@ -1,5 +1,10 @@
 package io.ibid.postgres.pull;
 
+import io.ibid.postgres.change.ConnectorEvents;
+import io.ibid.postgres.change.ColumnValues;
+import io.ibid.postgres.table.Column;
+import io.ibid.postgres.store.ConnectedDocuments;
+import java.util.Objects;
 import io.ibid.core.crdt.CounterStarts;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.error.IbidException;
@@ -33,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Gathers the facts for each {@link RowConflict} of a batch of rows, and returns its listing. Confined to the pull's thread. */
 final class ResyncLosses {
+    private static final String ROLLED_BACK =
+            "a resync has kept the values of PostgreSQL; it had these before its rollback, and they may be outdated";
+
     private final ConnectorSession session;
     private final CopyPlan plan;
     private final Table table;
@@ -198,6 +206,38 @@ final class ResyncLosses {
                 : events.eventsOf(head, key)
                         .filter(event -> event.origin() != ConnectorEvent.Origin.LOSS)
                         .flatMap(event -> Stream.ofNullable(event.before()));
+    }
+
+    /**
+     * Returns the listing of the values that a row replaces after a rollback, or null if there are none. The backend may
+     * have written the row since, and so no retry writes them.
+     *
+     * @param row with the pending events replayed on it
+     * @param listed the document's lost writes of devices, whose values are left out
+     */
+    @Nullable
+    RejectionListing listingOfRollback(Image head, DocumentKey key, Value.@Nullable Struct row, @Nullable RejectionListing listed) {
+        Value.Struct document = ConnectedDocuments.document(head, key);
+        if (!isAfterRollback || plan.kind() != CopyPlan.Kind.KEEP_POSTGRES || document == null || (row == null && listed != null)) {
+            return null;
+        }
+        Value.Struct kept = Objects.requireNonNullElse(row, Value.Struct.EMPTY);
+        ConnectorEvent retry = listed == null ? null : listed.write();
+        Value.Struct explained = retry == null ? kept : Objects.requireNonNullElse(retry.after(), kept);
+        Value.Struct lost = kept;
+        for (Column column : table.columns()) {
+            Value value = document.get(column.name());
+            boolean followsFromRetry = listed != null && layout.computed().contains(column.name());
+            if (!(value instanceof Value.Missing) && !followsFromRetry && !ColumnValues.areSame(value, explained.get(column.name()))) {
+                lost = ColumnValues.areSame(value, kept.get(column.name())) ? lost : lost.with(column.name(), value);
+            }
+        }
+        if (row != null && lost.equals(kept)) {
+            return null;
+        }
+        ConnectorEvent event = new ConnectorEvent(ConnectorEvents.COPY_COMMIT, key, kept, lost, false, ConnectorEvent.Origin.LOSS, List.of());
+        // The document's other listing has the time of the resync in its id.
+        return RejectionListing.ofResync(plan.startedMs() + 1, null, event, ROLLED_BACK);
     }
 
     /** Returns null if nobody loses work. */

@@ -92,6 +92,9 @@ public final class RowComparison {
                 ? new ResyncLosses(session, ledgerSql, listing, table, rows, unconfirmed)
                 : null;
         boolean isReplaced = due != null && due.isReplaced();
+        if (isReplaced) {
+            session.ledger().readAuthors(ledgerSql);
+        }
         Map<DocumentKey, RowImage> losingRows = new LinkedHashMap<>();
         AtomicLong eventBytes = new AtomicLong();
         ConnectorCheckpoint written = store.writer().commit(stored, next, (head, documents) -> {
@@ -159,6 +162,7 @@ public final class RowComparison {
         if (isReplaced && loss == null && !documentWins && !awaitsRejection) {
             loss = new ReplacementLosses(session, unconfirmed).find(head, table, key, expected, List.of());
         }
+        RejectionListing rolledBack = losses == null || awaitsRejection ? null : losses.listingOfRollback(head, key, expected, loss);
         Value.Struct winner = documentWins ? migrated(Objects.requireNonNull(head.record(key)), table, expected) : null;
         if (winner != null && !winner.equals(ConnectedDocuments.document(head, key))) {
             documents.write(table, key, winner);
@@ -169,6 +173,9 @@ public final class RowComparison {
         if (loss != null) {
             backups.add(RejectionBackup.of(table, loss));
             documents.list(loss); // after the write, since the copy for a retry records whether the document is gone
+        }
+        if (rolledBack != null) {
+            documents.list(rolledBack);
         }
         return event;
     }

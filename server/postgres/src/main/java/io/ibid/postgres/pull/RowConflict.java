@@ -71,7 +71,7 @@ record RowConflict(
                 "a resync has kept the values of PostgreSQL, which lacks this deletion, and may have changed the row since"),
         LOST_WITHOUT_ROW("a resync has kept the values of PostgreSQL, which lacks this update and its row"),
         UNVERIFIED("a resync has kept the values of PostgreSQL, and no ledger tells whether these are newer"),
-        REPLACED("another table has taken the name of this one, and lacks this write"),
+        REPLACED("the table or a partition was replaced or truncated, and lacks this write"),
         MAYBE_ROLLED_BACK(
                 "a resync has kept the values of Ibid; PostgreSQL had these after its rollback, and they may be outdated"),
         OVERWRITTEN_ROW("a resync has kept the values of Ibid, and has overwritten these in PostgreSQL");

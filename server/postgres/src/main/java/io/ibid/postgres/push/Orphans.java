@@ -1,5 +1,6 @@
 package io.ibid.postgres.push;
 
+import io.ibid.postgres.reference.TenantReferences;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.postgres.change.PendingChange;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps the children of an insert that is rejected or waits from attaching to another row with its key. Only an attempt
  * shows which inserts those are. So each attempt is reviewed, and repeated if it has marked other changes than the review.
- * Confined to the push of one session.
+ * The review also marks the {@link TenantReferences}. Confined to the push of one session.
  */
 final class Orphans {
     /** After this many repetitions no mark is taken back, so that a trigger which ties a parent to its child causes no loop. */
@@ -95,7 +96,9 @@ final class Orphans {
      * Reviews the attempt of the open transaction, and returns whether it must be repeated with the new marks.
      */
     boolean review(Attempt attempt, WaitGate gate) throws SQLException, InterruptedException {
+        boolean hasTenants = TenantReferences.arePossible(session.settings().tables());
         if (marks.isEmpty()
+                && !hasTenants
                 && attempt.refusals.isEmpty()
                 && gate.heldEvents() == 0
                 && !ReferenceCheck.mayHaveInserts(session.feed())) {
@@ -106,7 +109,7 @@ final class Orphans {
             return false;
         }
         List<Long> candidates = addInserts(check, attempt);
-        Map<Long, Dangling> found = check.hasInserts() ? find(check, attempt, candidates) : new HashMap<>();
+        Map<Long, Dangling> found = check.hasInserts() || hasTenants ? find(check, attempt, candidates) : new HashMap<>();
         if (repetitions >= FREE_REPETITIONS) {
             found.putAll(marks);
         }
@@ -163,6 +166,7 @@ final class Orphans {
                     ? session.feed().read(image -> check.parentsOf(image, change, any -> true))
                     : List.of();
             Dangling mark = markOf(change, parents);
+            mark = mark == null ? check.findForeignTenant(change) : mark;
             if (mark != null) {
                 found.put(sequence, mark);
             }

@@ -1,5 +1,7 @@
 package io.ibid.postgres.reference;
 
+import org.jspecify.annotations.Nullable;
+import io.ibid.postgres.change.PendingChange;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Dot;
@@ -77,12 +79,14 @@ public final class ReferenceCheck {
 
     private final Map<StoreId, Predicate<Actor>> senders = new HashMap<>();
     private final KeyHolders holders;
+    private final TenantReferences tenants;
 
     private ReferenceCheck(ConnectorSession session, Connection sql, List<ForeignKey> keys) {
         this.feed = session.feed();
         this.tables = session.tables();
         this.byChild = keys.stream().collect(Collectors.groupingBy(ForeignKey::collection));
         this.holders = new KeyHolders(sql, tables);
+        this.tenants = new TenantReferences(session.settings().tables(), tables, holders);
         keys.forEach(key -> referenced.add(key.parent()));
     }
 
@@ -152,6 +156,11 @@ public final class ReferenceCheck {
             }
         }
         return references;
+    }
+
+    /** Returns the refusal of a change's references to rows of other tenants, or null if it has none. */
+    public PendingChange.@Nullable Dangling findForeignTenant(RowChange change) throws SQLException {
+        return tenants.find(change, referencesOf(change));
     }
 
     /** Reads the rows that {@link #parentsOf} needs, and returns whether an unapplied insert has a referenced key. */

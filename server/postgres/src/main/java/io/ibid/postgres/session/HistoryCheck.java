@@ -49,6 +49,10 @@ public final class HistoryCheck {
             return this == SLOT_GONE || this == SLOT_WITHOUT_WAL || this == SLOT_IDLE;
         }
 
+        public boolean isOfRollback() {
+            return this == POSTGRES_LACKS_PUSHES || this == POSTGRES_LACKS_TRANSACTIONS;
+        }
+
         public String describe(String slot) {
             return error.replace("%s", slot) + "; " + remedy;
         }

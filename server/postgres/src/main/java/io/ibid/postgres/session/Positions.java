@@ -261,8 +261,9 @@ public record Positions(String slot) {
             if (number(sql, "SELECT count(to_regclass(?))", table) == 1) {
                 update(
                         sql,
-                        "DELETE FROM " + table + " WHERE connector IN (?, ?)",
+                        "DELETE FROM " + table + " WHERE connector IN (?, ?, ?)",
                         slot,
+                        OptionsBackup.ownerOf(slot),
                         RejectionBackups.ownerOf(slot));
             }
         }

@@ -136,6 +136,9 @@ public final class PushLedger {
     private final Set<Actor> recordedActors = ConcurrentHashMap.newKeySet();
     private volatile boolean exists;
 
+    /** The entries that never expire, among them those of whole authors. Null until {@link #readAuthors}. */
+    private volatile @Nullable Map<UUID, Long> authorHlcs;
+
     PushLedger(ConnectorStore store, String slot) {
         this.store = store;
         this.slot = slot;
@@ -207,6 +210,26 @@ public final class PushLedger {
             Entry ofAuthor = found.get(keyOfAuthor(write.dot().actor()));
             return ofAuthor != null && ofAuthor.covers(write) ? ofAuthor : found.get(keyOf(document, write));
         };
+    }
+
+    /** Prepares {@link #isOfFormerConnector}. The first call of a session scans the ledger. */
+    public void readAuthors(Connection sql) throws SQLException {
+        if (authorHlcs == null && exists) {
+            Map<UUID, Long> found = new HashMap<>();
+            Sql.query(
+                            sql,
+                            "SELECT key, hlc FROM ibid.ledger WHERE connector = ? AND expires IS NULL",
+                            row -> Map.entry(UUID.fromString(row.getString(1)), row.getLong(2)),
+                            slot)
+                    .forEach(entry -> found.put(entry.getKey(), entry.getValue()));
+            authorHlcs = found;
+        }
+    }
+
+    /** Whether the connector has made a write before a restore of the server. This runs no SQL. */
+    public boolean isOfFormerConnector(FieldWrite write) {
+        Map<UUID, Long> authors = authorHlcs;
+        return authors != null && authors.getOrDefault(keyOfAuthor(write.dot().actor()), 0L) >= write.dot().hlc();
     }
 
     /** Returns the time before which a write may lack its entry although it was pushed, or 0 if none can have expired. */

@@ -26,7 +26,7 @@ public record PreparedUpdate(DocumentKey key, long commit, Value.Struct values, 
     /** Returns null unless the document exists, and needs only assignments and increments of whole fields. */
     public static @Nullable PreparedUpdate of(Image image, Table table, DocumentKey key, Value.Struct row) {
         Record record = image.record(key);
-        if (record == null || !record.isVisible(true)) {
+        if (record == null || !record.isVisible(true) || table.unreadableIn(row) != null) {
             return null;
         }
         FieldUpdates difference = new FieldUpdates(table, record.row(), row);

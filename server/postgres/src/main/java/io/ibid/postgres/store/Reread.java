@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param requests counts the reasons so far, so that a backfill notices a new one
  * @param plan decides whether the row or the document wins
  * @param isStale whether documents may have values or rows that are gone. Otherwise they only lack some
- * @param isReplaced whether another table has taken the name, which may lack writes that the ledger has
+ * @param isReplaced whether the table or a partition was replaced or truncated, and may lack writes that the ledger has
  * @param partitions the files of the partitions whose rows are read; null for the whole table
  * @param addedColumns the new columns, which get the values that documents have for them already
  * @param resetFields the fields that are removed first: those of omitted columns, and those that change their type
@@ -48,6 +48,10 @@ public record Reread(
         return new Reread(reason, 1, plan, true, false, null, List.of(), resetFields, Progress.NONE);
     }
 
+    public static Reread ofReplacement(String reason) {
+        return new Reread(reason, 1, CopyPlan.of(CopyPlan.Kind.FIRST, List.of()), true, true, null, List.of(), List.of(), Progress.NONE);
+    }
+
     public Reread with(Progress newer) {
         return new Reread(reason, requests, plan, isStale, isReplaced, partitions, addedColumns, resetFields, newer);
     }
@@ -76,7 +80,7 @@ public record Reread(
                 1,
                 CopyPlan.of(CopyPlan.Kind.FIRST, List.of()),
                 change.hasLostPartition(),
-                false,
+                change.isReplaced(),
                 hasColumns
                         ? null
                         : change.addedPartitions().stream().map(String::valueOf).toList(),

@@ -14,6 +14,9 @@ public final class StoredConfiguration {
     /** The field of a stored configuration that names the replication slot. */
     public static final String SLOT = "slot";
 
+    /** The field that has the time of the last update of the tables' options. */
+    public static final String OPTIONS_VERSION = "optionsVersion";
+
     private static final String HAS_LEDGER = "hasLedger";
     private static final String IS_ROLLED_BACK = "isRolledBack";
     private static final String CONTACT_XID = "contactXid";
@@ -40,6 +43,11 @@ public final class StoredConfiguration {
     private Value.Struct sink() {
         FeedDefinition stored = feeds.feeds().definitions().get(feed);
         return Objects.requireNonNull(stored, "the connector is deleted").sink();
+    }
+
+    /** Returns 0 if the tables' options were never updated. */
+    public long optionsVersion() {
+        return fields().number(OPTIONS_VERSION, 0, Long.MAX_VALUE, 0);
     }
 
     public TableRecords tables() {
@@ -110,7 +118,7 @@ public final class StoredConfiguration {
         }
     }
 
-    /** Whether the stream last ran on this timeline of PostgreSQL. */
+    /** Whether the slot was last used on this timeline of PostgreSQL. */
     public boolean hasTimeline(String timeline) {
         return fields().get(TIMELINE).equals(Value.of(timeline));
     }

@@ -204,6 +204,7 @@ final class Address {
         if (forReplication) {
             PGProperty.REPLICATION.set(properties, "database");
             PGProperty.PREFER_QUERY_MODE.set(properties, "simple");
+            PGProperty.ALLOW_ENCODING_CHANGES.set(properties, true); // see ChangeStream.open
         }
         return properties;
     }

@@ -1,5 +1,6 @@
 package io.ibid.postgres.table;
 
+import java.util.stream.Stream;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -81,10 +82,6 @@ final class Prerequisites {
     /** Returns what may go wrong with a connector that has passed the checks. */
     static List<String> warnings(Connection connection, ConnectorSettings settings) throws SQLException {
         List<String> warnings = new ArrayList<>();
-        if (Sql.exists(connection, "SELECT WHERE current_setting('server_encoding') = 'SQL_ASCII'")) {
-            warnings.add("the database has the encoding SQL_ASCII, which accepts any bytes;"
-                    + " the connector halts at the first text that is not UTF-8");
-        }
 
         for (String table : Sql.strings(connection, FULL_WITH_GENERATED, settings.publication())) {
             warnings.add("the table " + table
@@ -105,22 +102,27 @@ final class Prerequisites {
     private static List<String> crossTenantReferences(Connection connection, ConnectorSettings settings)
             throws SQLException {
         TableDefinitions definitions = new TableDefinitions(connection, settings);
-        String[] writable = settings.tables().stream()
-                .filter(choice -> !choice.isReadOnly())
-                .map(choice -> choice.name().toString())
-                .toArray(String[]::new);
-        List<String> warnings = new ArrayList<>();
+        List<Table> tables = new ArrayList<>();
         for (TableChoice choice : settings.tables()) {
             try {
-                Table table = definitions.readBeforeSetup(choice);
-                String[] scope = table.scope().stream().map(Column::name).toArray(String[]::new);
-                for (String key : Sql.strings(connection, REFERENCES_WITHOUT, table.oid(), writable, scope)) {
-                    warnings.add("the foreign key " + key + " lacks " + String.join(", ", scope)
-                            + ", so a device can refer to another tenant's row of " + table.sqlName()
-                            + "; add that to the foreign key, or check it in a trigger");
-                }
+                tables.add(definitions.readBeforeSetup(choice));
             } catch (Halt paused) {
                 // The connector's state reports this table.
+            }
+        }
+        List<String> warnings = new ArrayList<>();
+        for (Table table : tables) {
+            String[] scope = table.scope().stream().map(Column::name).toArray(String[]::new);
+            // The push checks the references of the other children.
+            String[] withoutTenant = tables.stream()
+                    .filter(child -> !child.isReadOnly() && !table.choice().isShared())
+                    .filter(child -> !Stream.of(scope).allMatch(child::hasKeyColumn))
+                    .map(Table::sqlName)
+                    .toArray(String[]::new);
+            for (String key : Sql.strings(connection, REFERENCES_WITHOUT, table.oid(), withoutTenant, scope)) {
+                warnings.add("the foreign key " + key + " lacks " + String.join(", ", scope)
+                        + ", so a device can refer to another tenant's row of " + table.sqlName()
+                        + "; add that column to the option id of the referring table");
             }
         }
         return warnings;

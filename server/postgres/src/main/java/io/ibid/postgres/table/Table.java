@@ -135,6 +135,10 @@ public final class Table {
         return key;
     }
 
+    public boolean hasKeyColumn(String column) {
+        return key.stream().anyMatch(each -> each.name().equals(column));
+    }
+
     /** Returns the columns that make the key unique, in the order of their index. */
     public List<Column> uniqueColumns() {
         return selection.uniqueKey.columns().stream()
@@ -473,7 +477,7 @@ public final class Table {
         Value.Struct.Builder values = Value.Struct.builder().put("_id", id);
         for (int i = 0; i < all.size(); i++) {
             if (isFilteredBy(all.get(i))) {
-                values.put(all.get(i).name(), all.get(i).fromSql(row.get(i)));
+                values.put(all.get(i).name(), convert(all.get(i), row.get(i)));
             }
         }
         return filter.matches(values.build());
@@ -487,10 +491,31 @@ public final class Table {
         for (int i = 0; i < all.size(); i++) {
             Column column = all.get(i);
             if (column.isKey() == ofKey && !column.isOmitted()) {
-                values.put(column.name(), column.fromSql(row.get(i)));
+                values.put(column.name(), convert(column, row.get(i)));
             }
         }
         return values.build();
+    }
+
+    /** @throws Halt at an unreadable key, since nothing could name its row, or resume a copy after it */
+    private Value convert(Column column, @Nullable String text) {
+        if (!UnreadableValue.TEXT.equals(text)) {
+            return column.fromSql(text);
+        }
+        if (column.isKey()) {
+            throw new Halt("the key of a row of " + name + " is too large, or is not UTF-8", "correct or delete that row");
+        }
+        return UnreadableValue.VALUE;
+    }
+
+    /** Returns the first column whose value in a row is the {@link UnreadableValue}, or null. */
+    public @Nullable Column unreadableIn(Value.Struct fields) {
+        for (int i = 0; i < fields.size(); i++) {
+            if (UnreadableValue.VALUE.equals(fields.value(i)) && column(fields.name(i)) != null) {
+                return column(fields.name(i));
+            }
+        }
+        return null;
     }
 
     Storage storage() {

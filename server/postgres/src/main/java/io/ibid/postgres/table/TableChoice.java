@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * A table as the user has chosen it. Two choices are equal if they mean the same.
  *
  * @param isLog whether documents are only inserted, and reach PostgreSQL one at a time
+ * @param isShared whether a write may refer to a row of another tenant
  * @param id the columns of {@code _id}; none stands for the primary key
  * @param counters the columns to which devices add
  * @param listed the only columns that sync beside those of {@code _id}; none stands for all
@@ -31,6 +32,7 @@ public record TableChoice(
         String collection,
         boolean isReadOnly,
         boolean isLog,
+boolean isShared,
         Set<String> id,
         Set<String> counters,
         Set<String> listed,
@@ -71,6 +73,7 @@ public record TableChoice(
                 collection,
                 isReadOnly,
                 isLog,
+                isShared,
                 id,
                 counters,
                 dropped.containsAll(listed) ? listed : remaining.apply(listed), // an empty list would mean all columns
@@ -93,6 +96,7 @@ public record TableChoice(
                 collection,
                 isReadOnly,
                 isLog,
+                isShared,
                 rename.apply(id),
                 rename.apply(counters),
                 rename.apply(listed),

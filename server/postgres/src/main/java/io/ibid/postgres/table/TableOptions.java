@@ -22,6 +22,7 @@ record TableOptions(String key, Value.Struct values) {
     private static final String COLLECTION = "collection";
     private static final String READ_ONLY = "readOnly";
     private static final String LOG = "log";
+    private static final String SHARED = "shared";
     private static final String ID = "id";
     private static final String COUNTERS = "counters";
     private static final String COLUMNS = "columns";
@@ -31,7 +32,7 @@ record TableOptions(String key, Value.Struct values) {
     private static final String FILTER = "filter";
     private static final String DECIMALS = "decimals";
     private static final List<String> NAMES = List.of(
-            COLLECTION, READ_ONLY, LOG, ID, COUNTERS, COLUMNS, OMIT, ALLOW, READ_ONLY_COLUMNS, FILTER, DECIMALS);
+            COLLECTION, READ_ONLY, LOG, SHARED, ID, COUNTERS, COLUMNS, OMIT, ALLOW, READ_ONLY_COLUMNS, FILTER, DECIMALS);
 
     static TableOptions none(TableName name) {
         return new TableOptions(name.toExact(), Value.Struct.EMPTY);
@@ -111,6 +112,7 @@ record TableOptions(String key, Value.Struct values) {
                 collection(name),
                 flag(READ_ONLY),
                 flag(LOG),
+flag(SHARED),
                 columns(ID),
                 columns(COUNTERS),
                 columns(COLUMNS),
@@ -153,7 +155,7 @@ record TableOptions(String key, Value.Struct values) {
         }
     }
 
-    private String collection(TableName table) {
+    String collection(TableName table) {
         if (!has(COLLECTION)) {
             return table.table();
         }

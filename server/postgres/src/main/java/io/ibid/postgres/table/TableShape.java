@@ -1,5 +1,6 @@
 package io.ibid.postgres.table;
 
+import java.util.stream.IntStream;
 import io.ibid.core.value.Value;
 import io.ibid.server.http.Fields;
 import java.sql.Connection;
@@ -25,7 +26,7 @@ public final class TableShape {
      * What has happened to a table without a trace in the replication stream.
      *
      * @param redefinition why any value may have changed; null if nothing suggests that
-     * @param isReplaced whether another table has taken its name
+     * @param isReplaced whether another table has taken its name, or another file the bounds of a partition
      * @param addedPartitions the file of each partition that is new, or was detached for a time
      * @param hasLostPartition whether a partition was detached, dropped, truncated or rewritten
      */
@@ -66,6 +67,15 @@ public final class TableShape {
               SELECT inhrelid, concat(version, '/', i.xmin) FROM parts JOIN pg_inherits i ON inhparent = oid)
             SELECT relfilenode::text, version FROM parts JOIN pg_class USING (oid) WHERE relispartition AND relkind = 'r'""";
 
+    /** The file of each partition, by a hash of its bounds and those of its ancestors. */
+    private static final String BOUNDS = """
+            WITH RECURSIVE parts (oid, bounds) AS (
+              SELECT ?::oid, '' COLLATE "C"
+              UNION ALL
+              SELECT inhrelid, md5(concat(bounds, pg_get_expr(relpartbound, 0)))
+              FROM parts JOIN pg_inherits ON inhparent = parts.oid JOIN pg_class c ON c.oid = inhrelid)
+            SELECT bounds, relfilenode::text FROM parts JOIN pg_class USING (oid) WHERE relispartition AND relkind = 'r'""";
+
     /** Changes with the publication's options, also if they are changed back, but not with its tables. */
     private static final String PUBLICATION_VERSION = "SELECT xmin::text FROM pg_publication WHERE pubname = ?";
 
@@ -87,6 +97,9 @@ public final class TableShape {
 
     /** By the file of each partition, a string that changes if it is detached and attached again. */
     private final Value.Struct attachments;
+
+    /** See {@link #BOUNDS}. */
+    private final Value.Struct filesByBounds;
 
     /** By column, in the order of their oids. */
     private final Map<String, List<Label>> labels = new HashMap<>();
@@ -121,7 +134,8 @@ public final class TableShape {
         file = found.node;
         columnsVersion = found.columnsVersion;
         publicationVersion = String.join("", Sql.strings(sql, PUBLICATION_VERSION, settings.publication()));
-        attachments = readAttachments(sql, table);
+        attachments = readPairs(sql, ATTACHMENTS, table);
+        filesByBounds = readPairs(sql, BOUNDS, table);
         for (Map.Entry<String, Label> label : Sql.query(
                 sql,
                 LABELS,
@@ -147,11 +161,11 @@ public final class TableShape {
         }
     }
 
-    private static Value.Struct readAttachments(Connection sql, Table table) throws SQLException {
-        Value.Struct.Builder versions = Value.Struct.builder();
-        Sql.query(sql, ATTACHMENTS, row -> Map.entry(row.getString(1), row.getString(2)), table.oid())
-                .forEach(partition -> versions.put(partition.getKey(), Value.of(partition.getValue())));
-        return versions.build();
+    private static Value.Struct readPairs(Connection sql, String query, Table table) throws SQLException {
+        Value.Struct.Builder pairs = Value.Struct.builder();
+        Sql.query(sql, query, row -> Map.entry(row.getString(1), row.getString(2)), table.oid())
+                .forEach(partition -> pairs.put(partition.getKey(), Value.of(partition.getValue())));
+        return pairs.build();
     }
 
     /**
@@ -271,6 +285,7 @@ public final class TableShape {
                 .put("membership", Value.of(table.storage().membership()))
                 .put("partitions", integers(table.storage().partitions()))
                 .put("attachments", attachments)
+                .put("filesByBounds", filesByBounds)
                 .put("publicationVersion", Value.of(publicationVersion))
                 .put("key", Value.of(table.keyNames()))
                 .put("locator", locator())
@@ -314,13 +329,20 @@ public final class TableShape {
                 .collect(Collectors.toSet());
         return new Change(
                 redefinition(),
-                isReplacement(),
+                isReplacement() || hasReplacedPartition(),
                 table.columns().stream()
                         .map(Column::name)
                         .filter(name -> stored("columns").indexOf(name) < 0)
                         .toList(),
                 partitions.stream().filter(each -> !kept.contains(each)).toList(),
                 !kept.containsAll(earlier));
+    }
+
+    /** A partition that is only dropped or detached does not count, since that is how a backend deletes old rows. */
+    private boolean hasReplacedPartition() {
+        return IntStream.range(0, filesByBounds.size())
+                .anyMatch(i -> stored("filesByBounds").get(filesByBounds.name(i)) instanceof Value.Text earlier
+                        && !earlier.equals(filesByBounds.value(i)));
     }
 
     private boolean wasDetached(long partition) {

@@ -1,5 +1,6 @@
 package io.ibid.postgres.table;
 
+import java.util.List;
 import io.ibid.core.value.Value;
 import io.ibid.server.http.Fields;
 import java.util.Map;
@@ -26,6 +27,11 @@ public final class TablesEdit {
         if (tables.remove(name) == null) {
             throw Fields.invalid("the connector has no table " + name + "; it has " + tables.keySet());
         }
+    }
+
+    /** Removes the tables of all other collections. */
+    public void retain(List<String> collections) {
+        tables.entrySet().removeIf(table -> !collections.contains(table.getValue().collection(table.getKey())));
     }
 
     /** @param counter {@code TABLE.COLUMN} */

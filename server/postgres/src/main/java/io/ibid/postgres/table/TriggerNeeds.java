@@ -92,7 +92,30 @@ final class TriggerNeeds {
             WHERE source ~* $r$\\m(auth\\.(uid|jwt|role|email)|current_setting|pg_has_role|(current|session)_(user|role))\\M$r$
             ORDER BY 1, 2""";
 
+    private static final String WRITES = USES + """
+            SELECT DISTINCT array_position(writable, root::regclass), array_position(writable, object::regclass) FROM uses
+            WHERE class = 'TABLE' AND privilege <> 'SELECT' AND object <> root AND object::regclass = ANY (writable)
+            ORDER BY 1, 2""";
+
+    /** A trigger of one table writes to another. */
+    record TriggeredWrite(TableChoice source, TableChoice target) {}
+
     private TriggerNeeds() {}
+
+    /** Returns the writes among these tables. A table that does not exist has none. */
+    static List<TriggeredWrite> writesAmong(Connection connection, List<TableChoice> tables) throws SQLException {
+        List<TableChoice> present = new ArrayList<>();
+        for (TableChoice table : tables) {
+            if (Catalog.exists(connection, table.name())) {
+                present.add(table);
+            }
+        }
+        Sql.execute(connection, "SET jit = off");
+        return Sql.query(
+                connection,
+                bound(WRITES, present),
+                row -> new TriggeredWrite(present.get(row.getInt(1) - 1), present.get(row.getInt(2) - 1)));
+    }
 
     /** Returns a warning for each missing privilege, and for each table that expects to know who writes. */
     static List<String> warnings(Connection connection, ConnectorSettings settings) throws SQLException {
@@ -116,8 +139,11 @@ final class TriggerNeeds {
 
     /** Gives a query the values that are variables in the setup's script. */
     private static String bound(String query, ConnectorSettings settings) {
-        List<String> names = settings.tables().stream()
-                .filter(table -> !table.isReadOnly())
+        return bound(query, settings.tables().stream().filter(table -> !table.isReadOnly()).toList());
+    }
+
+    private static String bound(String query, List<TableChoice> writable) {
+        List<String> names = writable.stream()
                 .map(table -> Sql.literal(table.name().toString()))
                 .toList();
         return "SELECT found.* FROM (SELECT current_user, ARRAY[" + String.join(", ", names)

@@ -42,7 +42,9 @@ public final class ChangeStream implements AutoCloseable {
     private static final Duration STATUS_INTERVAL = Duration.ofSeconds(1);
     private static final String CONNECTION_FAILURE = "08006";
     private static final int STATUS_BYTES = 34;
-    private static final int DATA_HEADER_BYTES = 25;
+
+    /** The frame's header, the kind of the change, and the oid of its table. */
+    private static final int CHANGE_HEADER_BYTES = 25 + 1 + 4;
 
     /**
      * A flush position that confirms nothing. A PostgreSQL that shuts down then waits only until its WAL is received.
@@ -63,8 +65,7 @@ public final class ChangeStream implements AutoCloseable {
     private ChangeStream(Connection connection, CopyDual copy, PgOutput decoder) throws SQLException {
         this.connection = connection;
         this.copy = copy;
-        this.frames = new CopyReader(
-                connection, copy, frame -> decoder.tableOf(frame.position(frame.position() + DATA_HEADER_BYTES)));
+        this.frames = new CopyReader(connection, copy, row -> row.readChange(CHANGE_HEADER_BYTES));
         this.decoder = decoder;
     }
 
@@ -79,6 +80,9 @@ public final class ChangeStream implements AutoCloseable {
         Sql.execute(replication, "SET wal_sender_timeout = " + SENDER_TIMEOUT.toMillis());
         replication.setNetworkTimeout(Runnable::run, (int) SILENCE_MAX.toMillis());
         Slots.enableFailover(replication, slot);
+        if (Copy.hasUncheckedText(replication)) {
+            Sql.execute(replication, "SET client_encoding = 'SQL_ASCII'");
+        }
         CopyDual copy = replication
                 .unwrap(PGConnection.class)
                 .getCopyAPI()

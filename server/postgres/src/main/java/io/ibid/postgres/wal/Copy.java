@@ -2,6 +2,7 @@ package io.ibid.postgres.wal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ibid.postgres.table.UnreadableValue;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.RowImage;
@@ -168,8 +169,14 @@ public final class Copy {
 
     static CopyReader lines(Connection sql, Table table, String query) throws SQLException {
         SearchPath.planIndexes(sql, table);
-        CopyOut copy = sql.unwrap(PGConnection.class).getCopyAPI().copyOut("COPY (" + query + ") TO STDOUT");
-        return new CopyReader(sql, copy, line -> table.sqlName());
+        String options = hasUncheckedText(sql) ? " (ENCODING 'SQL_ASCII')" : "";
+        CopyOut copy = sql.unwrap(PGConnection.class).getCopyAPI().copyOut("COPY (" + query + ") TO STDOUT" + options);
+        return new CopyReader(sql, copy, OversizedRow::readLine);
+    }
+
+    /** Whether the database accepts any bytes as text. It would fail to send those as UTF-8, so it must send them as they are. */
+    static boolean hasUncheckedText(Connection sql) throws SQLException {
+        return "SQL_ASCII".equals(sql.unwrap(PGConnection.class).getParameterStatus("server_encoding"));
     }
 
     private static void report(Table table, List<RowImage> rows, List<String> lastKey, Documents documents)
@@ -185,8 +192,13 @@ public final class Copy {
     /** Splits a line of COPY's text format, which ends with a line feed. */
     static List<@Nullable String> values(byte[] line) {
         List<@Nullable String> values = new ArrayList<>();
-        for (String value : new String(line, 0, line.length - 1, UTF_8).split("\t", -1)) {
-            values.add(value.equals("\\N") ? null : unescape(value));
+        int start = 0;
+        for (int end = 0; end < line.length; end++) {
+            if (line[end] == '\t' || end == line.length - 1) {
+                String value = UnreadableValue.decode(line, start, end);
+                values.add(value.equals("\\N") ? null : unescape(value));
+                start = end + 1;
+            }
         }
         return values;
     }

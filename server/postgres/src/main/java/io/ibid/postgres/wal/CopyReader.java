@@ -1,5 +1,6 @@
 package io.ibid.postgres.wal;
 
+import java.io.DataInputStream;
 import io.ibid.postgres.table.Halt;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -15,7 +16,7 @@ import org.postgresql.core.QueryExecutorBase;
 import org.postgresql.core.VisibleBufferedInputStream;
 
 /**
- * Reads the messages of a COPY or of a replication stream, and halts before one that would exhaust the heap. The driver
+ * Reads the messages of a COPY or of a replication stream, and shortens one that would exhaust the heap. The driver
  * allocates a message whole and has no limit for it, so this class reads its length from the driver's buffer first.
  * Confined to one thread.
  */
@@ -25,22 +26,25 @@ final class CopyReader {
 
     private static final long MESSAGE_BYTES_MAX = Runtime.getRuntime().maxMemory() / HEAP_SHARES;
     private static final int HEADER_BYTES = 5;
-    private static final int START_BYTES = 64;
     private static final byte COPY_DATA = 'd';
     private static final String CONNECTION_FAILURE = "08006";
+
+    /** Reads an oversized message in the format of this COPY. */
+    interface Format {
+        byte[] shorten(OversizedRow row) throws IOException;
+    }
 
     private final CopyOut copy;
     private final PGStream stream;
     private final VisibleBufferedInputStream input;
-    private final Function<ByteBuffer, String> tableOf;
+    private final Format format;
 
-    /** @param tableOf names the table of a message, given its first bytes */
-    CopyReader(Connection connection, CopyOut copy, Function<ByteBuffer, String> tableOf) throws SQLException {
+    CopyReader(Connection connection, CopyOut copy, Format format) throws SQLException {
         Object executor = connection.unwrap(BaseConnection.class).getQueryExecutor();
         this.copy = copy;
         this.stream = (PGStream) field(QueryExecutorBase.class, "pgStream", executor);
         this.input = (VisibleBufferedInputStream) field(PGStream.class, "pgInput", stream);
-        this.tableOf = tableOf;
+        this.format = format;
     }
 
     private static Object field(Class<?> type, String name, Object owner) {
@@ -60,28 +64,18 @@ final class CopyReader {
                 return null;
             }
             if (input.ensureBytes(HEADER_BYTES)) {
-                requireFit();
+                ByteBuffer header = ByteBuffer.wrap(input.getBuffer(), input.getIndex(), HEADER_BYTES);
+                byte kind = header.get();
+                long bytes = header.getInt() - Integer.BYTES;
+                if (kind == COPY_DATA && bytes > MESSAGE_BYTES_MAX) {
+                    DataInputStream message = new DataInputStream(input);
+                    message.readFully(new byte[HEADER_BYTES]);
+                    return format.shorten(new OversizedRow(message, bytes, MESSAGE_BYTES_MAX / 2));
+                }
             }
         } catch (IOException e) {
             throw new SQLException(e.getMessage(), CONNECTION_FAILURE, e);
         }
         return copy.readFromCopy(waits);
-    }
-
-    private void requireFit() throws IOException {
-        ByteBuffer header = buffered(0, HEADER_BYTES);
-        byte kind = header.get();
-        long bytes = header.getInt();
-        if (kind == COPY_DATA && bytes > MESSAGE_BYTES_MAX && input.ensureBytes(HEADER_BYTES + START_BYTES)) {
-            throw new Halt(
-                    "a row of the table " + tableOf.apply(buffered(HEADER_BYTES, START_BYTES)) + " takes "
-                            + (bytes >> 20) + " MiB, and this server's heap allows " + (MESSAGE_BYTES_MAX >> 20),
-                    "shorten or delete that row, unless you can restart the server with a heap of more than "
-                            + (HEAP_SHARES * bytes >> 20) + " MiB, which needs no resync");
-        }
-    }
-
-    private ByteBuffer buffered(int offset, int length) {
-        return ByteBuffer.wrap(input.getBuffer(), input.getIndex() + offset, length);
     }
 }

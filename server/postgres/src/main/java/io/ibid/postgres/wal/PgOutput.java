@@ -2,6 +2,7 @@ package io.ibid.postgres.wal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ibid.postgres.table.UnreadableValue;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.ConnectorSettings;
@@ -119,14 +120,6 @@ final class PgOutput implements AutoCloseable {
             case 'O', 'Y' -> {} // a transaction's origin, and the name of a type
             default -> throw unexpected(kind);
         }
-    }
-
-    /** Names the table of an insert, an update or a deletion, given the start of its message. */
-    String tableOf(ByteBuffer in) {
-        in.get(); // the kind
-        long oid = oid(in);
-        Relation relation = relations.get(oid);
-        return relation == null ? "with the oid " + oid : relation.name.toString();
     }
 
     private void describe(ByteBuffer in) throws SQLException {
@@ -285,9 +278,9 @@ final class PgOutput implements AutoCloseable {
             Relation relation = relation(in);
             Mapping mapping = mapping(relation);
             if (mapping.table != null) {
-                out.add(new WalMessage.Gap(mapping.table.collection(), "it was emptied by TRUNCATE"));
+                out.add(new WalMessage.Gap(mapping.table.collection(), "it was emptied by TRUNCATE", true));
             } else if (mapping.gap != null) {
-                out.add(mapping.gap);
+                out.add(new WalMessage.Gap(mapping.gap.collection(), mapping.gap.reason(), true));
             } else if (relation.name.equals(TableName.POSITIONS)) {
                 throw new Halt("the table " + relation.name + " was emptied by TRUNCATE", "");
             }
@@ -321,7 +314,7 @@ final class PgOutput implements AutoCloseable {
     private static String text(ByteBuffer in, int length) {
         byte[] bytes = new byte[length];
         in.get(bytes);
-        return new String(bytes, UTF_8);
+        return UnreadableValue.decode(bytes, 0, length);
     }
 
     @Override

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads rows by their ids, in one statement as a rule. An id that the key cannot hold has no row. The statement is a
- * COPY, so that {@link CopyReader} halts before a row that would exhaust the heap. Each instance serves one call.
+ * COPY, so that {@link CopyReader} shortens a row that would exhaust the heap. Each instance serves one call.
  */
 public final class TableReader {
     private final Connection connection;

@@ -28,7 +28,11 @@ public sealed interface WalMessage {
     record Replaced(Table table, Value locator, @Nullable Value newId) implements WalMessage {}
 
     /** Rows of a table have changed in a way that the stream cannot show, so the table must be read again. */
-    record Gap(String collection, String reason) implements WalMessage {}
+    record Gap(String collection, String reason, boolean isTruncation) implements WalMessage {
+        Gap(String collection, String reason) {
+            this(collection, reason, false);
+        }
+    }
 
     /** A row of {@code ibid.positions} was inserted or updated. */
     record Position(String connector, String generation, long sequence) implements WalMessage {}

@@ -97,11 +97,15 @@ final class ModelBackend {
             }
             default -> {
                 if (random.nextBoolean()) {
-                    world.transact("TRUNCATE holds", ids -> {});
+                    world.transact("TRUNCATE holds", ids -> oracle.onTruncation("holds"));
                 } else {
                     world.transact(
                             "SELECT id FROM items; TRUNCATE items CASCADE",
-                            ids -> rows("items", ids).forEach(oracle::onRemoved));
+                            ids -> {
+rows("items", ids).forEach(oracle::onRemoved);
+oracle.onTruncation("items");
+oracle.onTruncation("holds");
+});
                 }
             }
         }

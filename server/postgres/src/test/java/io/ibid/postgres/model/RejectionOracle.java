@@ -1,5 +1,7 @@
 package io.ibid.postgres.model;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.model.WriteOracle.Row;
@@ -17,7 +19,10 @@ import java.util.stream.Stream;
 
 /** Watches {@code connector_rejections}. Each new rejection must list a lost write, and each retry is a new write. */
 final class RejectionOracle {
-    static final String REJECTED = "SELECT * FROM connector_rejections WHERE state = 'rejected' AND "
+    /** Selects the listings of the values that PostgreSQL had before a rollback. They explain no lost write of a device. */
+    private static final String ROLLED_BACK = "message LIKE '%it had these before its rollback%'";
+
+    static final String REJECTED = "SELECT * FROM connector_rejections WHERE state = 'rejected' AND NOT (" + ROLLED_BACK + ") AND "
             + ModelEpisodes.ELSEWHERE + " ORDER BY _id";
 
     private final ModelWorld world;
@@ -70,6 +75,9 @@ final class RejectionOracle {
     }
 
     void checkNew() throws SQLException {
+        if (!oracle.mayPostgresHaveLost()) {
+            assertThat(server.query("SELECT _id FROM connector_rejections WHERE " + ROLLED_BACK)).as("the listings of a rollback").isEmpty();
+        }
         List<Value.Struct> added = new ArrayList<>();
         for (Value.Struct rejection : rejections()) {
             if (checked.add(List.of(rejection.get("_id"), rejection.get("rejectedAt")))) {
@@ -102,6 +110,9 @@ final class RejectionOracle {
                     || assignments(rejection).keySet().stream()
                             .anyMatch(column -> oracle.mayHaveLostBackendWrite(row, column))
                     || !List.copyOf(assignments(rejection).values()).equals(List.of(Value.of("first")));
+        }
+        if (rejection.get("message") instanceof Value.Text(String message) && message.contains("truncated")) {
+            return oracle.wasTruncated(row.table()) && (oracle.isContested(row) || oracle.writesTo(row).findAny().isPresent());
         }
         if (isDeletion(rejection)) {
             return oracle.isContested(row) || oracle.writesTo(row).anyMatch(write -> write.column() == null);

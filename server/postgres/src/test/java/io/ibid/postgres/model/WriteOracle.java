@@ -74,6 +74,7 @@ final class WriteOracle {
     /** The rows that a TRUNCATE has removed, although only one device writes to them. */
     private final Set<Row> removed = new HashSet<>();
 
+    private final Set<String> truncated = new HashSet<>();
     private final Set<String> removedElements = new HashSet<>();
     private final Set<Row> retried = new HashSet<>();
 
@@ -126,6 +127,14 @@ final class WriteOracle {
 
     void onMistake(Row row) {
         mistaken.add(row);
+    }
+
+    void onTruncation(String table) {
+        truncated.add(table);
+    }
+
+    boolean wasTruncated(String table) {
+        return truncated.contains(table);
     }
 
     void onEviction(Row row) {

@@ -54,17 +54,16 @@ class LargeCopyTest {
     }
 
     @Test
-    void a_row_beyond_the_heap_halts_the_stream_and_the_copy_until_it_is_gone() throws Exception {
+    void a_row_beyond_the_heap_is_skipped_by_the_copy_and_the_stream_until_it_is_shortened() throws Exception {
         fill(2);
-        assertThat(server("copy").output()).contains(totals());
         database.execute("UPDATE t SET note = repeat('x', 300 << 20) WHERE n = 2");
+        assertThat(server("copy").output()).contains("{\"n\":1,\"total\":1}");
 
-        String error = "a row of the table \"public\".\"t\" takes 300 MiB";
-        assertThat(server("halt").output()).contains(error, "shorten or delete that row", "{\"n\":2,");
-        assertThat(server("resync-and-halt").output()).contains(error);
+        database.execute("UPDATE t SET n = 3 WHERE n = 2");
+        assertThat(server("await-second-rejection").output()).contains("{\"n\":1,\"total\":1}");
 
-        database.execute("DELETE FROM t WHERE n = 2");
-        assertThat(server("resync").output()).contains(totals());
+        database.execute("UPDATE t SET note = 'short' WHERE n = 3");
+        assertThat(server("await-second-document").output()).contains(totals());
     }
 
     @Test
@@ -105,12 +104,7 @@ class LargeCopyTest {
                     Runtime.getRuntime().halt(KILLED);
                 }
                 case "restore" -> store.resync(Connector.Keep.IBID);
-                case "resync" -> store.resync(Connector.Keep.POSTGRES);
-                case "halt" -> printHalt(store);
-                case "resync-and-halt" -> {
-                    store.startResync(Connector.Keep.POSTGRES);
-                    printHalt(store);
-                }
+                case "await-second-document" -> Wait.until(() -> store.execute("SELECT n FROM t").size() == 2);
                 case "await-second-rejection" ->
                     Wait.until(() -> store.status().progress().rejections() == 2);
                 default -> store.settle();
@@ -119,11 +113,6 @@ class LargeCopyTest {
             System.out.println(Json.write(store.execute("SELECT count(*) AS n, sum(n) AS total FROM t")
                     .getFirst()));
             Runtime.getRuntime().halt(0);
-        }
-
-        private static void printHalt(ConnectedStore store) {
-            Wait.until(() -> store.status().progress().state() == Connector.State.HALTED);
-            System.out.println(store.status().progress().problem());
         }
     }
 }
