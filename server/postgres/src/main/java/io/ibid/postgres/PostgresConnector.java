@@ -93,12 +93,18 @@ final class PostgresConnector implements Connector {
 
     @Override
     public void checkResync(Keep keep) {
-        if (keep == Keep.IBID && RepeatedTriggers.arePossible(session.settings().tables())) {
-            try (Connection sql = session.connect()) {
-                RepeatedTriggers.requireNone(sql, session.settings().tables());
-            } catch (SQLException e) {
-                throw Fields.invalid("the triggers cannot be checked, because " + SqlErrors.describe(e));
-            }
+        if (keep != Keep.IBID || !RepeatedTriggers.arePossible(session.settings().tables())) {
+            return;
+        }
+        String objection = null;
+        try (Connection sql = session.connect()) {
+            objection = RepeatedTriggers.objection(sql, session.settings().tables());
+        } catch (SQLException | IbidException e) {
+            // The copy checks the triggers too, before it writes anything.
+            LOG.info("Cannot check the triggers of {} before its resync: {}", session, e.getMessage());
+        }
+        if (objection != null) {
+            throw Fields.invalid(objection);
         }
     }
 

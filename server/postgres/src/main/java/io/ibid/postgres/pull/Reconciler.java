@@ -1,5 +1,6 @@
 package io.ibid.postgres.pull;
 
+import io.ibid.postgres.table.RepeatedTriggers;
 import io.ibid.postgres.session.Positions;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.value.Value;
@@ -62,6 +63,9 @@ final class Reconciler implements Copy.Documents {
                 Connection replication = worker.own(session.settings().connectForReplication())) {
             List<Table> tables =
                     Catalog.parentsFirst(sql, session.reloadTables(sql).values());
+            if (Objects.requireNonNull(planned.copy()).kind() == CopyPlan.Kind.KEEP_IBID) {
+                RepeatedTriggers.requireNone(sql, session.settings().tables());
+            }
             ConnectorCheckpoint checked = revise(session, sql, planned);
             // The rows of the snapshot include a push whose confirmation has not arrived.
             long pushed = session.positions().claim(sql, checked);

@@ -1,5 +1,6 @@
 package io.ibid.postgres.table;
 
+import org.jspecify.annotations.Nullable;
 import io.ibid.server.http.Fields;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,7 +14,7 @@ import java.util.List;
 public final class RepeatedTriggers {
     private RepeatedTriggers() {}
 
-    /** Whether {@link #requireNone} needs to ask PostgreSQL. */
+    /** Whether {@link #objection} needs to ask PostgreSQL. */
     public static boolean arePossible(List<TableChoice> tables) {
         List<TableChoice> writable = writable(tables);
         return writable.size() > 1 && writable.stream().anyMatch(table -> table.isLog() || !table.counters().isEmpty());
@@ -24,16 +25,25 @@ public final class RepeatedTriggers {
      * @throws io.ibid.core.error.IbidException {@code validation/invalid} if an effect would count twice
      */
     public static void requireNone(Connection sql, List<TableChoice> kept) throws SQLException {
+        String objection = objection(sql, kept);
+        if (objection != null) {
+            throw Fields.invalid(objection);
+        }
+    }
+
+    /** Returns why the documents of these tables must not win, or null. */
+    public static @Nullable String objection(Connection sql, List<TableChoice> kept) throws SQLException {
         if (!arePossible(kept)) {
-            return;
+            return null;
         }
         for (TriggerNeeds.TriggeredWrite write : TriggerNeeds.writesAmong(sql, writable(kept))) {
             if (write.source().isLog() || !write.target().counters().isEmpty()) {
-                throw Fields.invalid("a trigger of the table " + write.source().name() + " writes to " + write.target().name()
+                return "a trigger of the table " + write.source().name() + " writes to " + write.target().name()
                         + ", so keeping Ibid would count its effect twice; keep postgres and retry the listed writes, or"
-                        + " disable the trigger until PostgreSQL has the documents");
+                        + " disable the trigger until PostgreSQL has the documents";
             }
         }
+        return null;
     }
 
     private static List<TableChoice> writable(List<TableChoice> tables) {
