@@ -2,9 +2,8 @@ package io.ibid.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.value.Value;
 import io.ibid.core.value.Json;
-import java.util.stream.Stream;
+import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.Server;
@@ -23,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,7 +102,11 @@ final class ConnectorsCommandTest {
             url = "http://127.0.0.1:" + server.port();
             String address = "--postgres=" + postgres.url(DATABASE);
             String password = "--password-file=" + postgres.passwordFile();
-            postgres.sql(DATABASE, "CREATE TABLE t (id int PRIMARY KEY);" + local("connectors", "setup", "shop", "--user=postgres", "--table=t").out());
+            postgres.sql(
+                    DATABASE,
+                    "CREATE TABLE t (id int PRIMARY KEY);"
+                            + local("connectors", "setup", "shop", "--user=postgres", "--table=t")
+                                    .out());
             withKey(KEY, "feeds", "hosts", "--allow=127.0.0.1");
             withKey(newAdminKey("first"), "connectors", "create", "shop", "--table=t", address, password);
             withKey(KEY, "connectors", "update", "shop", "--retention=2MiB");
@@ -117,7 +121,8 @@ final class ConnectorsCommandTest {
 
             withKey(KEY, "keys", "revoke", "second");
             withKey(KEY, "connectors", "delete", "shop", "--force");
-            assertThat(postgres.sql(DATABASE, "SELECT slot_name FROM pg_replication_slots")).isEmpty();
+            assertThat(postgres.sql(DATABASE, "SELECT slot_name FROM pg_replication_slots"))
+                    .isEmpty();
         }
     }
 
@@ -127,7 +132,8 @@ final class ConnectorsCommandTest {
     }
 
     private String withKey(String key, String... words) {
-        Result result = local(Stream.concat(Stream.of(words), Stream.of("--url=" + url, "--api-key=" + key)).toArray(String[]::new));
+        Result result = local(Stream.concat(Stream.of(words), Stream.of("--url=" + url, "--api-key=" + key))
+                .toArray(String[]::new));
         assertThat(result.code()).as(result.err()).isZero();
         return result.out();
     }

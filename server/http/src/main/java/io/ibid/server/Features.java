@@ -4,7 +4,6 @@ import static io.helidon.http.Method.DELETE;
 import static io.helidon.http.Method.GET;
 import static io.helidon.http.Method.POST;
 
-import io.ibid.server.feed.ConnectorType;
 import io.helidon.webserver.websocket.WsRouting;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
@@ -55,6 +54,7 @@ import io.ibid.server.database.DatabaseArchive;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.PerDatabase;
 import io.ibid.server.feed.ConnectorMeters;
+import io.ibid.server.feed.ConnectorType;
 import io.ibid.server.feed.Connectors;
 import io.ibid.server.feed.ConnectorsHandler;
 import io.ibid.server.feed.FeedHosts;
@@ -312,8 +312,11 @@ final class Features {
     }
 
     private PerDatabase<Connectors> addConnectors(PerDatabase<ApiKeys> keys) {
-        PerDatabase<Connectors> connectors = databases.attach(
-                database -> new Connectors(database.open(), () -> FeedHosts.of(database.configuration()), ConnectorType::load, keys.of(database)::isRevoked));
+        PerDatabase<Connectors> connectors = databases.attach(database -> new Connectors(
+                database.open(),
+                () -> FeedHosts.of(database.configuration()),
+                ConnectorType::load,
+                keys.of(database)::isRevoked));
         databases.attach(database -> new ConnectorMeters(metrics.registry(), database.id(), connectors.of(database)));
         if (cluster != null) {
             // Only the leader knows a database's connectors, so another server may have let it be dropped.

@@ -1,12 +1,7 @@
 package io.ibid.postgres;
 
-import io.ibid.postgres.table.RepeatedTriggers;
-import io.ibid.postgres.session.OptionsBackup;
-import org.jspecify.annotations.Nullable;
-import io.ibid.core.value.Value;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Value;
 import io.ibid.postgres.pull.Puller;
 import io.ibid.postgres.push.Pusher;
 import io.ibid.postgres.retry.SetAsideWrites;
@@ -14,12 +9,14 @@ import io.ibid.postgres.session.Activity;
 import io.ibid.postgres.session.CatalogWatch;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.ConnectorTask;
+import io.ibid.postgres.session.OptionsBackup;
 import io.ibid.postgres.session.SlotMonitor;
 import io.ibid.postgres.session.SqlErrors;
 import io.ibid.postgres.session.TaskScheduler;
 import io.ibid.postgres.store.ConnectedDocuments;
 import io.ibid.postgres.store.ConnectorStore;
 import io.ibid.postgres.store.CopyPlan;
+import io.ibid.postgres.table.RepeatedTriggers;
 import io.ibid.postgres.undo.PostgresUndo;
 import io.ibid.postgres.waiting.AbandonedWrites;
 import io.ibid.server.feed.Connector;
@@ -31,6 +28,9 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One connector of an open database, which runs one {@link ConnectorSession} after another. */
 final class PostgresConnector implements Connector {
@@ -93,7 +93,8 @@ final class PostgresConnector implements Connector {
 
     @Override
     public void checkResync(Keep keep) {
-        if (keep != Keep.IBID || !RepeatedTriggers.arePossible(session.settings().tables())) {
+        if (keep != Keep.IBID
+                || !RepeatedTriggers.arePossible(session.settings().tables())) {
             return;
         }
         String objection = null;

@@ -1,6 +1,5 @@
 package io.ibid.postgres;
 
-import io.ibid.postgres.table.RepeatedTriggers;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.postgres.change.ColumnValues;
@@ -13,6 +12,7 @@ import io.ibid.postgres.store.TableRecords;
 import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.ConnectorSettings;
 import io.ibid.postgres.table.Halt;
+import io.ibid.postgres.table.RepeatedTriggers;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.table.TableChoice;
 import io.ibid.postgres.table.TableShape;
@@ -113,7 +113,8 @@ public final class PostgresConnectorType implements ConnectorType {
         }
         if (TableChoice.FIELDS.stream().anyMatch(request::has)) {
             long last = new Fields(stored).number(StoredConfiguration.OPTIONS_VERSION, 0, Long.MAX_VALUE, 0);
-            changed = changed.with(StoredConfiguration.OPTIONS_VERSION, Value.of(Math.max(last + 1, scheduler.nowMs())));
+            changed =
+                    changed.with(StoredConfiguration.OPTIONS_VERSION, Value.of(Math.max(last + 1, scheduler.nowMs())));
         }
         if (!changed.get("name").equals(stored.get("name"))) {
             throw Fields.invalid("a connector keeps its name");
@@ -188,7 +189,9 @@ public final class PostgresConnectorType implements ConnectorType {
                 }
             }
             if (keep == Connector.Keep.IBID) {
-                List<TableChoice> added = update.changed().stream().filter(table -> update.earlier(table) == null).toList();
+                List<TableChoice> added = update.changed().stream()
+                        .filter(table -> update.earlier(table) == null)
+                        .toList();
                 RepeatedTriggers.requireNone(sql, added);
             }
             return recording;

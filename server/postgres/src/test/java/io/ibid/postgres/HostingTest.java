@@ -116,7 +116,10 @@ class HostingTest extends ConnectorFixture {
 
             Sql.execute(ascii, "INSERT INTO stock VALUES (3, 0, E'\\xff'), (4, 0, '\uFFFD')");
             awaitDocuments("SELECT note FROM stock ORDER BY _id", "{'note':'thé'}", "{'note':'\uFFFD'}");
-            awaitDocuments("SELECT _id.id AS id FROM connector_rejections WHERE sqlState = '54000' ORDER BY _id.id", "{'id':1}", "{'id':3}");
+            awaitDocuments(
+                    "SELECT _id.id AS id FROM connector_rejections WHERE sqlState = '54000' ORDER BY _id.id",
+                    "{'id':1}",
+                    "{'id':3}");
 
             Sql.execute(ascii, "UPDATE stock SET note = 'café' WHERE id = 1");
             awaitDocuments("SELECT note FROM stock WHERE _id = 1", "{'note':'café'}");

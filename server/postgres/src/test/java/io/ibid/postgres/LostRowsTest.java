@@ -12,7 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An older dump of one table or partition replaces rows that have writes of devices. */
 @Tag("long")
 class LostRowsTest extends ConnectorFixture {
-    private static final String LISTED = "SELECT _id.id AS id, `values`.note AS note FROM connector_rejections ORDER BY _id.id";
+    private static final String LISTED =
+            "SELECT _id.id AS id, `values`.note AS note FROM connector_rejections ORDER BY _id.id";
 
     @BeforeEach
     void deliverWrites() throws Exception {

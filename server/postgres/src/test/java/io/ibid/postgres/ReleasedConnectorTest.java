@@ -2,9 +2,9 @@ package io.ibid.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.postgres.table.SetupSql;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.Connectors;
@@ -32,7 +32,8 @@ class ReleasedConnectorTest extends ConnectorFixture {
 
     @Test
     void a_connector_of_0_6_0_keeps_its_options_and_its_unfinished_writes() throws Exception {
-        postgres.sql("postgres", "DROP SCHEMA IF EXISTS ibid CASCADE;" + Files.readString(FIXTURE.resolve("postgres.sql")));
+        postgres.sql(
+                "postgres", "DROP SCHEMA IF EXISTS ibid CASCADE;" + Files.readString(FIXTURE.resolve("postgres.sql")));
         sql(SetupSql.of("shop", LocalPostgres.USER, List.of("stock", "orders"), List.of()));
         unzip(FIXTURE.resolve("data.zip"));
         connectors.close();
@@ -46,7 +47,9 @@ class ReleasedConnectorTest extends ConnectorFixture {
 
         connectors.update(
                 "shop",
-                Value.Struct.EMPTY.with("postgres", Value.of(postgres.url("postgres"))).with("password", Value.of(postgres.password())),
+                Value.Struct.EMPTY
+                        .with("postgres", Value.of(postgres.url("postgres")))
+                        .with("password", Value.of(postgres.password())),
                 Role.ADMIN);
         connectors.resync("shop", Connector.Keep.POSTGRES);
         awaitState(Connector.State.STREAMING);
@@ -55,7 +58,8 @@ class ReleasedConnectorTest extends ConnectorFixture {
         connectors.unapplied("shop").retry(null);
 
         awaitRows("SELECT stock::text FROM stock ORDER BY id", "(1,7,200,2)", "(2,5,4,3)");
-        awaitDocuments("SELECT * FROM stock ORDER BY _id", "{'_id':1,'shelf':7,'price':200}", "{'_id':2,'shelf':5,'price':4}");
+        awaitDocuments(
+                "SELECT * FROM stock ORDER BY _id", "{'_id':1,'shelf':7,'price':200}", "{'_id':2,'shelf':5,'price':4}");
         awaitDocuments("SELECT * FROM connector_rejections");
     }
 

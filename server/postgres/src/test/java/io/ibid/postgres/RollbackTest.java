@@ -38,7 +38,8 @@ class RollbackTest extends BacklogFixture {
     private static final String ROLLED_BACK = "message LIKE '%it had these before its rollback%'";
 
     private static final String LISTED =
-            "SELECT _id.id AS id, `values`.note AS note, increments.shelf AS n FROM connector_rejections WHERE NOT (" + ROLLED_BACK + ") ORDER BY _id.id, n";
+            "SELECT _id.id AS id, `values`.note AS note, increments.shelf AS n FROM connector_rejections WHERE NOT ("
+                    + ROLLED_BACK + ") ORDER BY _id.id, n";
 
     @TempDir
     private Path backup;
@@ -117,7 +118,8 @@ class RollbackTest extends BacklogFixture {
     void keeping_ibid_is_refused_while_a_trigger_would_count_twice() throws Exception {
         sql(trigger("sales", "UPDATE public.stock SET shelf = shelf - 1"));
 
-        assertThatThrownBy(() -> connectors.resync("shop", Connector.Keep.IBID)).hasMessageContaining("count its effect twice");
+        assertThatThrownBy(() -> connectors.resync("shop", Connector.Keep.IBID))
+                .hasMessageContaining("count its effect twice");
 
         sql("ALTER TABLE sales DISABLE TRIGGER obstacle");
         resync(Connector.Keep.IBID);
@@ -1013,7 +1015,8 @@ class RollbackTest extends BacklogFixture {
     }
 
     private void assertRolledBack(String... expected) {
-        assertThat(dql("SELECT _id.id AS id, `values` AS v FROM connector_rejections WHERE " + ROLLED_BACK + " ORDER BY _id.id"))
+        assertThat(dql("SELECT _id.id AS id, `values` AS v FROM connector_rejections WHERE " + ROLLED_BACK
+                        + " ORDER BY _id.id"))
                 .isEqualTo(Stream.of(expected).map(ConnectorFixture::json).toList());
     }
 

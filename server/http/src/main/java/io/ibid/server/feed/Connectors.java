@@ -1,6 +1,5 @@
 package io.ibid.server.feed;
 
-import java.util.function.Predicate;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.core.store.image.Outbox;
@@ -17,6 +16,7 @@ import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +83,10 @@ public final class Connectors implements AutoCloseable {
      * @param isKeyRevoked tests the hash of an API key
      */
     public Connectors(
-            OpenDatabase database, Supplier<FeedHosts> allowedHosts, Supplier<@Nullable ConnectorType> types, Predicate<String> isKeyRevoked) {
+            OpenDatabase database,
+            Supplier<FeedHosts> allowedHosts,
+            Supplier<@Nullable ConnectorType> types,
+            Predicate<String> isKeyRevoked) {
         this.isKeyRevoked = isKeyRevoked;
         this.types = types;
         this.database = database;
@@ -110,8 +113,7 @@ public final class Connectors implements AutoCloseable {
     }
 
     private Running open(String name, int feed, ConnectorType type) {
-        Runnable requireAllowed =
-                () -> {
+        Runnable requireAllowed = () -> {
             Value.Struct configuration = definition(name, feed).sink();
             requireAllowed(type, configuration);
             if (configuration.get(SinkSecrets.SET_BY_KEY) instanceof Value.Text(String key) && isKeyRevoked.test(key)) {
@@ -210,7 +212,8 @@ public final class Connectors implements AutoCloseable {
                 new FeedDefinition.Source(collections),
                 retentionBytes(request),
                 System.currentTimeMillis(),
-                SinkSecrets.withOwners(type, configured, Value.Struct.EMPTY, request, role).with(SinkSecrets.SET_BY_KEY, key));
+                SinkSecrets.withOwners(type, configured, Value.Struct.EMPTY, request, role)
+                        .with(SinkSecrets.SET_BY_KEY, key));
         allowedHosts.get().requireMayChoose(role);
         requireAllowed(type, configured);
         return change(() -> {
@@ -270,8 +273,8 @@ public final class Connectors implements AutoCloseable {
         return change(() -> {
             Running running = get(name);
             // An invalid request must not interrupt the connector.
-            Fields changed =
-                    new Fields(SinkSecrets.plain(updated(running, request, role, key).sink()));
+            Fields changed = new Fields(
+                    SinkSecrets.plain(updated(running, request, role, key).sink()));
             requireUnused(name, running.type.collections(changed));
             Fields before =
                     new Fields(SinkSecrets.plain(definition(name, running.feed).sink()));
@@ -292,13 +295,16 @@ public final class Connectors implements AutoCloseable {
             allowedHosts.get().requireMayChoose(role);
         }
         requireAllowed(running.type, configured);
-        Value owner = new Fields(request).has(ConnectorType.POSTGRES) ? key : before.sink().get(SinkSecrets.SET_BY_KEY);
+        Value owner = new Fields(request).has(ConnectorType.POSTGRES)
+                ? key
+                : before.sink().get(SinkSecrets.SET_BY_KEY);
         return new FeedDefinition(
                 before.name(),
                 new FeedDefinition.Source(running.type.collections(new Fields(configured))),
                 before.retentionBytes() - retentionBytes(before.sink()) + retentionBytes(configured),
                 before.createdMs(),
-                SinkSecrets.withOwners(running.type, configured, before.sink(), request, role).with(SinkSecrets.SET_BY_KEY, owner));
+                SinkSecrets.withOwners(running.type, configured, before.sink(), request, role)
+                        .with(SinkSecrets.SET_BY_KEY, owner));
     }
 
     /** Starts to compare all rows with their documents, under the newest options of the tables. */
@@ -388,7 +394,8 @@ public final class Connectors implements AutoCloseable {
         }
         try {
             // Dropping the slot moves no data, so a revoked key does not prevent it.
-            running.connector.releaseSlot(() -> requireAllowed(running.type, definition(running.name, running.feed).sink()));
+            running.connector.releaseSlot(() -> requireAllowed(
+                    running.type, definition(running.name, running.feed).sink()));
         } catch (IbidException e) {
             if (!force) {
                 throw e;

@@ -1,10 +1,10 @@
 package io.ibid.server.feed;
 
-import io.ibid.server.auth.ApiKeys;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.server.audit.AuditLog;
+import io.ibid.server.auth.ApiKeys;
 import io.ibid.server.database.PerDatabase;
 import io.ibid.server.http.Fields;
 import io.ibid.server.routing.Exchange;

@@ -1,9 +1,9 @@
 package io.ibid.server.feed;
 
-import io.ibid.server.routing.Principal;
-import io.ibid.server.auth.ApiKeys;
 import io.ibid.core.value.Value;
+import io.ibid.server.auth.ApiKeys;
 import io.ibid.server.http.Fields;
+import io.ibid.server.routing.Principal;
 import io.ibid.server.routing.Role;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,7 +1,5 @@
 package io.ibid.postgres.pull;
 
-import io.ibid.postgres.session.OptionsBackup;
-import java.util.LinkedHashSet;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Outbox;
@@ -13,6 +11,7 @@ import io.ibid.postgres.change.RejectionListing;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.ConnectorTask;
 import io.ibid.postgres.session.HistoryCheck;
+import io.ibid.postgres.session.OptionsBackup;
 import io.ibid.postgres.session.Positions;
 import io.ibid.postgres.session.Worker;
 import io.ibid.postgres.store.ConnectorCheckpoint;
@@ -33,8 +32,8 @@ import io.ibid.postgres.wal.WalMessage;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,11 +1,10 @@
 package io.ibid.postgres.pull;
 
-import io.ibid.postgres.table.RepeatedTriggers;
-import io.ibid.postgres.session.Positions;
 import io.ibid.core.store.image.Outbox;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.HistoryCheck;
+import io.ibid.postgres.session.Positions;
 import io.ibid.postgres.session.Worker;
 import io.ibid.postgres.store.ConnectedDocuments;
 import io.ibid.postgres.store.ConnectorCheckpoint;
@@ -15,6 +14,7 @@ import io.ibid.postgres.store.PullPosition;
 import io.ibid.postgres.store.Reread;
 import io.ibid.postgres.store.TableRecords;
 import io.ibid.postgres.table.Catalog;
+import io.ibid.postgres.table.RepeatedTriggers;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.wal.Copy;
@@ -92,7 +92,9 @@ final class Reconciler implements Copy.Documents {
         CopyPlan plan = Objects.requireNonNull(revised.copy());
         Outbox.Position dropped = plan.dropped();
         boolean keepsPostgres = plan.kind() == CopyPlan.Kind.KEEP_POSTGRES;
-        if (keepsPostgres ? history.isOfRollback() : dropped != null && session.positions().isBehind(sql, dropped.sequence())) {
+        if (keepsPostgres
+                ? history.isOfRollback()
+                : dropped != null && session.positions().isBehind(sql, dropped.sequence())) {
             session.store().configuration().storeRolledBack(true);
         }
         if (keepsPostgres && session.store().configuration().isRolledBack()) {

@@ -1,10 +1,5 @@
 package io.ibid.postgres.pull;
 
-import io.ibid.postgres.change.ConnectorEvents;
-import io.ibid.postgres.change.ColumnValues;
-import io.ibid.postgres.table.Column;
-import io.ibid.postgres.store.ConnectedDocuments;
-import java.util.Objects;
 import io.ibid.core.crdt.CounterStarts;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.error.IbidException;
@@ -15,12 +10,16 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.postgres.change.ColumnValues;
+import io.ibid.postgres.change.ConnectorEvents;
 import io.ibid.postgres.change.RejectionListing;
 import io.ibid.postgres.change.SurvivingWrites;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.session.PushLedger;
+import io.ibid.postgres.store.ConnectedDocuments;
 import io.ibid.postgres.store.CopyPlan;
 import io.ibid.postgres.store.WriteNotes;
+import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.wal.BriefRead;
@@ -31,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -216,9 +216,13 @@ final class ResyncLosses {
      * @param listed the document's lost writes of devices, whose values are left out
      */
     @Nullable
-    RejectionListing listingOfRollback(Image head, DocumentKey key, Value.@Nullable Struct row, @Nullable RejectionListing listed) {
+    RejectionListing listingOfRollback(
+            Image head, DocumentKey key, Value.@Nullable Struct row, @Nullable RejectionListing listed) {
         Value.Struct document = ConnectedDocuments.document(head, key);
-        if (!isAfterRollback || plan.kind() != CopyPlan.Kind.KEEP_POSTGRES || document == null || (row == null && listed != null)) {
+        if (!isAfterRollback
+                || plan.kind() != CopyPlan.Kind.KEEP_POSTGRES
+                || document == null
+                || (row == null && listed != null)) {
             return null;
         }
         Value.Struct kept = Objects.requireNonNullElse(row, Value.Struct.EMPTY);
@@ -228,14 +232,17 @@ final class ResyncLosses {
         for (Column column : table.columns()) {
             Value value = document.get(column.name());
             boolean followsFromRetry = listed != null && layout.computed().contains(column.name());
-            if (!(value instanceof Value.Missing) && !followsFromRetry && !ColumnValues.areSame(value, explained.get(column.name()))) {
+            if (!(value instanceof Value.Missing)
+                    && !followsFromRetry
+                    && !ColumnValues.areSame(value, explained.get(column.name()))) {
                 lost = ColumnValues.areSame(value, kept.get(column.name())) ? lost : lost.with(column.name(), value);
             }
         }
         if (row != null && lost.equals(kept)) {
             return null;
         }
-        ConnectorEvent event = new ConnectorEvent(ConnectorEvents.COPY_COMMIT, key, kept, lost, false, ConnectorEvent.Origin.LOSS, List.of());
+        ConnectorEvent event = new ConnectorEvent(
+                ConnectorEvents.COPY_COMMIT, key, kept, lost, false, ConnectorEvent.Origin.LOSS, List.of());
         // The document's other listing has the time of the resync in its id.
         return RejectionListing.ofResync(plan.startedMs() + 1, null, event, ROLLED_BACK);
     }

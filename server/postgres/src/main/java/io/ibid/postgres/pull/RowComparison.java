@@ -162,7 +162,8 @@ public final class RowComparison {
         if (isReplaced && loss == null && !documentWins && !awaitsRejection) {
             loss = new ReplacementLosses(session, unconfirmed).find(head, table, key, expected, List.of());
         }
-        RejectionListing rolledBack = losses == null || awaitsRejection ? null : losses.listingOfRollback(head, key, expected, loss);
+        RejectionListing rolledBack =
+                losses == null || awaitsRejection ? null : losses.listingOfRollback(head, key, expected, loss);
         Value.Struct winner = documentWins ? migrated(Objects.requireNonNull(head.record(key)), table, expected) : null;
         if (winner != null && !winner.equals(ConnectedDocuments.document(head, key))) {
             documents.write(table, key, winner);

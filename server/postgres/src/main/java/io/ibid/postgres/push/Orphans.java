@@ -1,6 +1,5 @@
 package io.ibid.postgres.push;
 
-import io.ibid.postgres.reference.TenantReferences;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.postgres.change.PendingChange;
@@ -9,6 +8,7 @@ import io.ibid.postgres.change.Refusal;
 import io.ibid.postgres.change.RowChange;
 import io.ibid.postgres.reference.ForeignKey;
 import io.ibid.postgres.reference.ReferenceCheck;
+import io.ibid.postgres.reference.TenantReferences;
 import io.ibid.postgres.session.ConnectorSession;
 import io.ibid.postgres.store.ConnectorCheckpoint;
 import io.ibid.postgres.store.UnappliedInsert;
@@ -109,7 +109,8 @@ final class Orphans {
             return false;
         }
         List<Long> candidates = addInserts(check, attempt);
-        Map<Long, Dangling> found = check.hasInserts() || hasTenants ? find(check, attempt, candidates) : new HashMap<>();
+        Map<Long, Dangling> found =
+                check.hasInserts() || hasTenants ? find(check, attempt, candidates) : new HashMap<>();
         if (repetitions >= FREE_REPETITIONS) {
             found.putAll(marks);
         }

@@ -1,7 +1,5 @@
 package io.ibid.postgres.reference;
 
-import org.jspecify.annotations.Nullable;
-import io.ibid.postgres.change.PendingChange;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Dot;
@@ -18,6 +16,7 @@ import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.change.ColumnValues;
 import io.ibid.postgres.change.ConnectorEvents;
+import io.ibid.postgres.change.PendingChange;
 import io.ibid.postgres.change.RowChange;
 import io.ibid.postgres.reference.ReferenceMeaning.Holder;
 import io.ibid.postgres.session.ConnectorSession;
@@ -41,6 +40,7 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gathers the facts for each {@link ReferenceMeaning}. It serves one attempt of a push, or one request for retries, and

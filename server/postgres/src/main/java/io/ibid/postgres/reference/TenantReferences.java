@@ -75,8 +75,13 @@ public final class TenantReferences {
         }
         DocumentKey parent = row.document();
         boolean isForeign = parent != null
-                && tenant.stream().anyMatch(column -> !partOf(parent, column).equals(partOf(change.event().key(), column)));
-        return isForeign ? new Refusal(Refusal.FOREIGN_TENANT, key.name(), subject + " with another " + String.join(", ", tenant)) : null;
+                && tenant.stream()
+                        .anyMatch(column -> !partOf(parent, column)
+                                .equals(partOf(change.event().key(), column)));
+        return isForeign
+                ? new Refusal(
+                        Refusal.FOREIGN_TENANT, key.name(), subject + " with another " + String.join(", ", tenant))
+                : null;
     }
 
     /** Returns the parent's tenant columns that the child's id has, and the foreign key lacks. */
@@ -86,7 +91,9 @@ public final class TenantReferences {
         return choices.stream()
                 .filter(choice -> choice.collection().equals(collection) && mayHaveTenant(choice))
                 // Any column of a paused table's id may be its tenant.
-                .flatMap(choice -> parent == null ? choice.id().stream() : parent.scope().stream().map(Column::name))
+                .flatMap(choice -> parent == null
+                        ? choice.id().stream()
+                        : parent.scope().stream().map(Column::name))
                 .filter(name -> !key.parent().columns().contains(name) && child.hasKeyColumn(name))
                 .toList();
     }

@@ -33,11 +33,13 @@ public record OptionsBackup(ConnectorSession session, Connection sql) {
         long version = session.store().configuration().optionsVersion();
         long saved = read().version;
         if (saved > version) {
-            throw new Halt("the tables' options were updated after this server's backup, and a resync applies them", "");
+            throw new Halt(
+                    "the tables' options were updated after this server's backup, and a resync applies them", "");
         }
         if (saved < version) {
             String owner = ownerOf(session.slot());
-            String encoded = Base64.getEncoder().encodeToString(Cbor.encode(present().tables()));
+            String encoded =
+                    Base64.getEncoder().encodeToString(Cbor.encode(present().tables()));
             Positions.update(sql, REPLACE, owner, version, owner, version, encoded);
         }
     }

@@ -229,7 +229,9 @@ public final class PushLedger {
     /** Whether the connector has made a write before a restore of the server. This runs no SQL. */
     public boolean isOfFormerConnector(FieldWrite write) {
         Map<UUID, Long> authors = authorHlcs;
-        return authors != null && authors.getOrDefault(keyOfAuthor(write.dot().actor()), 0L) >= write.dot().hlc();
+        return authors != null
+                && authors.getOrDefault(keyOfAuthor(write.dot().actor()), 0L)
+                        >= write.dot().hlc();
     }
 
     /** Returns the time before which a write may lack its entry although it was pushed, or 0 if none can have expired. */

@@ -42,8 +42,7 @@ public final class SqlErrors {
     static @Nullable Halt haltOfEncoding(SQLException failure) {
         return UNREADABLE_TEXT.contains(String.valueOf(unwrapped(failure).getSQLState()))
                 ? new Halt(
-                        "a row has text that cannot be read as UTF-8. "
-                                + describe(failure),
+                        "a row has text that cannot be read as UTF-8. " + describe(failure),
                         "correct or delete the rows that have those bytes")
                 : null;
     }

@@ -132,7 +132,9 @@ public final class ConnectorDocumentWriter {
     public @Nullable IbidException tryWrite(Table table, DocumentKey key, Value.@Nullable Struct wanted) {
         Column unreadable = wanted == null ? null : table.unreadableIn(wanted);
         if (unreadable != null) {
-            return new IbidException(ErrorCode.VALIDATION, "its column " + unreadable.sqlName() + " is too large for the server's heap, or is not UTF-8");
+            return new IbidException(
+                    ErrorCode.VALIDATION,
+                    "its column " + unreadable.sqlName() + " is too large for the server's heap, or is not UTF-8");
         }
         return attempt(() -> {
             Row present = wanted == null ? null : find(key);

@@ -49,7 +49,16 @@ public record Reread(
     }
 
     public static Reread ofReplacement(String reason) {
-        return new Reread(reason, 1, CopyPlan.of(CopyPlan.Kind.FIRST, List.of()), true, true, null, List.of(), List.of(), Progress.NONE);
+        return new Reread(
+                reason,
+                1,
+                CopyPlan.of(CopyPlan.Kind.FIRST, List.of()),
+                true,
+                true,
+                null,
+                List.of(),
+                List.of(),
+                Progress.NONE);
     }
 
     public Reread with(Progress newer) {

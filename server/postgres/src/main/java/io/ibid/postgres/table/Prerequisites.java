@@ -1,10 +1,10 @@
 package io.ibid.postgres.table;
 
-import java.util.stream.Stream;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Finds everything that keeps a new connector from working, so that the user can fix it all at once. */
 final class Prerequisites {

@@ -1,10 +1,10 @@
 package io.ibid.postgres.table;
 
-import org.jspecify.annotations.Nullable;
 import io.ibid.server.http.Fields;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the effects that count twice if Ibid is kept: a winning document has a trigger's effect already, and writing the
@@ -17,7 +17,9 @@ public final class RepeatedTriggers {
     /** Whether {@link #objection} needs to ask PostgreSQL. */
     public static boolean arePossible(List<TableChoice> tables) {
         List<TableChoice> writable = writable(tables);
-        return writable.size() > 1 && writable.stream().anyMatch(table -> table.isLog() || !table.counters().isEmpty());
+        return writable.size() > 1
+                && writable.stream()
+                        .anyMatch(table -> table.isLog() || !table.counters().isEmpty());
     }
 
     /**
@@ -38,7 +40,8 @@ public final class RepeatedTriggers {
         }
         for (TriggerNeeds.TriggeredWrite write : TriggerNeeds.writesAmong(sql, writable(kept))) {
             if (write.source().isLog() || !write.target().counters().isEmpty()) {
-                return "a trigger of the table " + write.source().name() + " writes to " + write.target().name()
+                return "a trigger of the table " + write.source().name() + " writes to "
+                        + write.target().name()
                         + ", so keeping Ibid would count its effect twice; keep postgres and retry the listed writes, or"
                         + " disable the trigger until PostgreSQL has the documents";
             }

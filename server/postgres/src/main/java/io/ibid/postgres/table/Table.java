@@ -503,7 +503,8 @@ public final class Table {
             return column.fromSql(text);
         }
         if (column.isKey()) {
-            throw new Halt("the key of a row of " + name + " is too large, or is not UTF-8", "correct or delete that row");
+            throw new Halt(
+                    "the key of a row of " + name + " is too large, or is not UTF-8", "correct or delete that row");
         }
         return UnreadableValue.VALUE;
     }

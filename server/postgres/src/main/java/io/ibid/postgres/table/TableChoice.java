@@ -32,7 +32,7 @@ public record TableChoice(
         String collection,
         boolean isReadOnly,
         boolean isLog,
-boolean isShared,
+        boolean isShared,
         Set<String> id,
         Set<String> counters,
         Set<String> listed,

@@ -32,7 +32,18 @@ record TableOptions(String key, Value.Struct values) {
     private static final String FILTER = "filter";
     private static final String DECIMALS = "decimals";
     private static final List<String> NAMES = List.of(
-            COLLECTION, READ_ONLY, LOG, SHARED, ID, COUNTERS, COLUMNS, OMIT, ALLOW, READ_ONLY_COLUMNS, FILTER, DECIMALS);
+            COLLECTION,
+            READ_ONLY,
+            LOG,
+            SHARED,
+            ID,
+            COUNTERS,
+            COLUMNS,
+            OMIT,
+            ALLOW,
+            READ_ONLY_COLUMNS,
+            FILTER,
+            DECIMALS);
 
     static TableOptions none(TableName name) {
         return new TableOptions(name.toExact(), Value.Struct.EMPTY);
@@ -112,7 +123,7 @@ record TableOptions(String key, Value.Struct values) {
                 collection(name),
                 flag(READ_ONLY),
                 flag(LOG),
-flag(SHARED),
+                flag(SHARED),
                 columns(ID),
                 columns(COUNTERS),
                 columns(COLUMNS),

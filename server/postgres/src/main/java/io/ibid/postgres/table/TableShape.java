@@ -1,6 +1,5 @@
 package io.ibid.postgres.table;
 
-import java.util.stream.IntStream;
 import io.ibid.core.value.Value;
 import io.ibid.server.http.Fields;
 import java.sql.Connection;
@@ -14,6 +13,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**

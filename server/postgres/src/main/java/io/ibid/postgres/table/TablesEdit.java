@@ -1,8 +1,8 @@
 package io.ibid.postgres.table;
 
-import java.util.List;
 import io.ibid.core.value.Value;
 import io.ibid.server.http.Fields;
+import java.util.List;
 import java.util.Map;
 
 /** Changes the tables of a connector one by one, and keeps the options of the others. Names are spelled as in flags. */
@@ -31,7 +31,8 @@ public final class TablesEdit {
 
     /** Removes the tables of all other collections. */
     public void retain(List<String> collections) {
-        tables.entrySet().removeIf(table -> !collections.contains(table.getValue().collection(table.getKey())));
+        tables.entrySet()
+                .removeIf(table -> !collections.contains(table.getValue().collection(table.getKey())));
     }
 
     /** @param counter {@code TABLE.COLUMN} */

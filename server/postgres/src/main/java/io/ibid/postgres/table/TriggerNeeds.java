@@ -139,7 +139,9 @@ final class TriggerNeeds {
 
     /** Gives a query the values that are variables in the setup's script. */
     private static String bound(String query, ConnectorSettings settings) {
-        return bound(query, settings.tables().stream().filter(table -> !table.isReadOnly()).toList());
+        return bound(
+                query,
+                settings.tables().stream().filter(table -> !table.isReadOnly()).toList());
     }
 
     private static String bound(String query, List<TableChoice> writable) {

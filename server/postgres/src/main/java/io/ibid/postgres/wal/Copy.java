@@ -1,14 +1,12 @@
 package io.ibid.postgres.wal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.ibid.postgres.table.UnreadableValue;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.SearchPath;
 import io.ibid.postgres.table.Sql;
 import io.ibid.postgres.table.Table;
+import io.ibid.postgres.table.UnreadableValue;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

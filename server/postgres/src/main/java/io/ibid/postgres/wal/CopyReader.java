@@ -1,13 +1,11 @@
 package io.ibid.postgres.wal;
 
 import java.io.DataInputStream;
-import io.ibid.postgres.table.Halt;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.copy.CopyOut;
 import org.postgresql.core.BaseConnection;
@@ -66,7 +64,7 @@ final class CopyReader {
             if (input.ensureBytes(HEADER_BYTES)) {
                 ByteBuffer header = ByteBuffer.wrap(input.getBuffer(), input.getIndex(), HEADER_BYTES);
                 byte kind = header.get();
-                long bytes = header.getInt() - Integer.BYTES;
+                int bytes = header.getInt() - Integer.BYTES;
                 if (kind == COPY_DATA && bytes > MESSAGE_BYTES_MAX) {
                     DataInputStream message = new DataInputStream(input);
                     message.readFully(new byte[HEADER_BYTES]);

@@ -1,8 +1,5 @@
 package io.ibid.postgres.wal;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.ibid.postgres.table.UnreadableValue;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.ConnectorSettings;
@@ -12,6 +9,7 @@ import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.table.TableName;
 import io.ibid.postgres.table.TableShape;
+import io.ibid.postgres.table.UnreadableValue;
 import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;

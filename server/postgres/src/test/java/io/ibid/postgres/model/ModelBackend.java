@@ -99,13 +99,11 @@ final class ModelBackend {
                 if (random.nextBoolean()) {
                     world.transact("TRUNCATE holds", ids -> oracle.onTruncation("holds"));
                 } else {
-                    world.transact(
-                            "SELECT id FROM items; TRUNCATE items CASCADE",
-                            ids -> {
-rows("items", ids).forEach(oracle::onRemoved);
-oracle.onTruncation("items");
-oracle.onTruncation("holds");
-});
+                    world.transact("SELECT id FROM items; TRUNCATE items CASCADE", ids -> {
+                        rows("items", ids).forEach(oracle::onRemoved);
+                        oracle.onTruncation("items");
+                        oracle.onTruncation("holds");
+                    });
                 }
             }
         }

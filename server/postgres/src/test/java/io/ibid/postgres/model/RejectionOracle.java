@@ -22,8 +22,8 @@ final class RejectionOracle {
     /** Selects the listings of the values that PostgreSQL had before a rollback. They explain no lost write of a device. */
     private static final String ROLLED_BACK = "message LIKE '%it had these before its rollback%'";
 
-    static final String REJECTED = "SELECT * FROM connector_rejections WHERE state = 'rejected' AND NOT (" + ROLLED_BACK + ") AND "
-            + ModelEpisodes.ELSEWHERE + " ORDER BY _id";
+    static final String REJECTED = "SELECT * FROM connector_rejections WHERE state = 'rejected' AND NOT (" + ROLLED_BACK
+            + ") AND " + ModelEpisodes.ELSEWHERE + " ORDER BY _id";
 
     private final ModelWorld world;
     private final WriteOracle oracle;
@@ -76,7 +76,9 @@ final class RejectionOracle {
 
     void checkNew() throws SQLException {
         if (!oracle.mayPostgresHaveLost()) {
-            assertThat(server.query("SELECT _id FROM connector_rejections WHERE " + ROLLED_BACK)).as("the listings of a rollback").isEmpty();
+            assertThat(server.query("SELECT _id FROM connector_rejections WHERE " + ROLLED_BACK))
+                    .as("the listings of a rollback")
+                    .isEmpty();
         }
         List<Value.Struct> added = new ArrayList<>();
         for (Value.Struct rejection : rejections()) {
@@ -112,7 +114,9 @@ final class RejectionOracle {
                     || !List.copyOf(assignments(rejection).values()).equals(List.of(Value.of("first")));
         }
         if (rejection.get("message") instanceof Value.Text(String message) && message.contains("truncated")) {
-            return oracle.wasTruncated(row.table()) && (oracle.isContested(row) || oracle.writesTo(row).findAny().isPresent());
+            return oracle.wasTruncated(row.table())
+                    && (oracle.isContested(row)
+                            || oracle.writesTo(row).findAny().isPresent());
         }
         if (isDeletion(rejection)) {
             return oracle.isContested(row) || oracle.writesTo(row).anyMatch(write -> write.column() == null);

@@ -104,7 +104,8 @@ class LargeCopyTest {
                     Runtime.getRuntime().halt(KILLED);
                 }
                 case "restore" -> store.resync(Connector.Keep.IBID);
-                case "await-second-document" -> Wait.until(() -> store.execute("SELECT n FROM t").size() == 2);
+                case "await-second-document" ->
+                    Wait.until(() -> store.execute("SELECT n FROM t").size() == 2);
                 case "await-second-rejection" ->
                     Wait.until(() -> store.status().progress().rejections() == 2);
                 default -> store.settle();
