@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.population.Rights;
@@ -82,6 +83,35 @@ class UnpublishedCommitTest {
         run.restore(device, device.disk().copy(1), BOTH);
 
         run.requireTokensHold(device);
+    }
+
+    private void insertForbiddenInitial(SimulatedPeer peer, int kind) {
+        Value.Struct document = Value.Struct.builder()
+                .put("_id", Value.of(QUESTION))
+                .put("kind", Value.of(kind))
+                .build();
+        run.write(peer, t -> t.seed("questions", document, Typing.FLEXIBLE, id -> false));
+    }
+
+    @Test
+    void forbidden_initial_documents_of_two_peers_may_differ() {
+        insertForbiddenInitial(server, 0);
+        insertForbiddenInitial(device, 1);
+
+        assertThat(Lab.field(server, "questions", QUESTION, "kind")).isEqualTo("0");
+        assertThat(Lab.field(device, "questions", QUESTION, "kind")).isEqualTo("1");
+    }
+
+    @Test
+    void an_unpublished_unit_may_replace_a_forbidden_initial_document() {
+        insertForbiddenInitial(device, 1);
+        unwatch(device, BOTH);
+        run.ask(server, QUESTION);
+        device.die(false);
+
+        run.start(device, BOTH);
+
+        assertThat(Lab.field(device, "questions", QUESTION, "kind")).isEqualTo("nothing");
     }
 
     /** The server counts the commit of a device's unit as synced without a message, so it may not know of a new login. */

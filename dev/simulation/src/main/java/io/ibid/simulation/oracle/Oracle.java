@@ -327,7 +327,7 @@ public final class Oracle {
             }
             Record record = state.record(touch.key());
             VersionVector vv = record == null ? VersionVector.EMPTY : record.vv();
-            if (touch.evicted() || shown.evicted.containsKey(touch.key())) {
+            if (touch.evicted() || shown.evicted.containsKey(touch.key()) || LocalSeed.is(vv)) {
                 loseUnlessKept(shown, touch.key(), shown.latest(touch.key()), vv);
             }
             shown.note(touch.key(), commit.id(), PeerView.Version.of(record));
@@ -336,7 +336,8 @@ public final class Oracle {
                 evictedWrites.requireCustody(
                         peer, commit, touch.key(), byDocument.getOrDefault(touch.key(), List.of()));
             }
-            if (record != null) {
+            // Forbidden INITIAL documents of any content share one vector, and are never merged.
+            if (record != null && !record.isLocalSeed()) {
                 shares.count("I1", true);
                 equalVectorsMeanEqualStates(peer, touch.key(), record.document());
                 for (Written transaction : byDocument.getOrDefault(touch.key(), List.of())) {
@@ -533,10 +534,12 @@ public final class Oracle {
     public void reopened(int peer, Published state) {
         PeerView shown = shown(peer);
         for (DocumentKey key : shown.history.keySet()) {
-            // Only a commit that no reader has seen can have hidden it.
+            // Only a commit that no reader has seen can have hidden it, or have made an INITIAL document local or
+            // replaced one.
+            boolean isLocalSeed = LocalSeed.is(shown.latest(key)) || LocalSeed.is(vv(state, key));
             if (state.commitId() > shown.lastCommit
                     && !shown.latest(key).isAtMost(vv(state, key))
-                    && guarantees.mayHaveHidden(peer, key, state)) {
+                    && (isLocalSeed || guarantees.mayHaveHidden(peer, key, state))) {
                 shown.evicted.merge(key, shown.latest(key), VersionVector::join);
             }
         }
