@@ -195,7 +195,7 @@ final class ShopsTest {
                         .toCompletableFuture()
                         .get()
                         .exception())
-                .hasMessageContaining("rejected the token");
+                .hasMessageContaining("does not serve the database other");
     }
 
     private void startWebhookAndServer() throws Exception {
