@@ -12,12 +12,15 @@ import io.ibid.peer.sdk.Work;
 import io.ibid.peer.transport.login.BlockingLogins;
 import io.ibid.peer.transport.login.ExpirationThread;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.Departure;
 import io.ibid.runtime.login.LoginOutcome;
 import io.ibid.runtime.login.LoginStatus;
 import io.ibid.runtime.login.Logins;
+import io.ibid.runtime.sync.SetterOrder;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -305,7 +308,7 @@ public final class DittoAuthenticator {
     }
 
     /**
-     * Stops sync and discards the login. The documents stay on this device. If another user logs in next, those with
+     * Stops sync and discards the login, also if it is {@linkplain #remember remembered}. The documents stay on this device. If another user logs in next, those with
      * undelivered changes are hidden, and are delivered under a login that permits it.
      */
     public void logout() {
@@ -318,7 +321,7 @@ public final class DittoAuthenticator {
      * @param cleanup called on this thread. Its exceptions are logged
      */
     public void logout(@Nullable LogoutCleanup cleanup) {
-        sync.logOut();
+        sync.leave(Departure.LOGOUT);
         if (cleanup != null) {
             try {
                 cleanup.onLogout(ditto.get());
@@ -326,6 +329,54 @@ public final class DittoAuthenticator {
                 SdkLog.LOG.error("The cleanup after a logout failed", e);
             }
         }
+    }
+
+    /**
+     * Remembers the present login and its renewals on this device, so that its user can return by {@link #switchTo}.
+     *
+     * @param secret a PIN, or a key that biometrics release. It replaces that user's former secret
+     * @return a stage that completes once the login is saved, and fails if nobody is logged in
+     */
+    public CompletionStage<Void> remember(String secret) {
+        Objects.requireNonNull(secret, "secret");
+        return submit(done -> sync.remember(secret, done));
+    }
+
+    /** Works like {@link #logout()}, but keeps the user's {@linkplain #remember remembered} login. */
+    public void lock() {
+        sync.leave(Departure.LOCK);
+    }
+
+    /**
+     * Changes to a {@linkplain #remember remembered} user, without the server. Start sync again if a lock has stopped it.
+     *
+     * @return a stage that completes once statements see only what that user may see. It fails with
+     *     {@code authentication/failed-to-authenticate} if the secret is wrong, or the user is not among the
+     *     {@link #getRememberedUsers remembered users}. The tenth wrong secret in a row erases the login
+     */
+    public CompletionStage<Void> switchTo(String userId, String secret) {
+        Objects.requireNonNull(userId, "userId");
+        Objects.requireNonNull(secret, "secret");
+        return submit(done -> sync.switchTo(userId, secret, refusal -> {
+            if (refusal == null) {
+                stages.callback(() -> done.accept(logins.awaitApplied()));
+            } else {
+                done.accept(refusal);
+            }
+        }));
+    }
+
+    /** Returns the users to whom {@link #switchTo} can change, in ascending order. */
+    public List<String> getRememberedUsers() {
+        return logins.rememberedUsers(server);
+    }
+
+    /** Begins the change on this thread, so that a later lock cannot overtake it. */
+    private CompletionStage<Void> submit(SetterOrder.Setter change) {
+        Work<Boolean> work = outcome -> change.start(failure -> outcome.accept(
+                failure == null ? Boolean.TRUE : null,
+                failure instanceof IbidException known ? DittoException.of(known) : failure));
+        return stages.submit(work, ended -> ended).thenRun(() -> {});
     }
 
     /**

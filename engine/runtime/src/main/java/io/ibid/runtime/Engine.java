@@ -94,7 +94,14 @@ public final class Engine {
         this.salvageRetry = new SalvageRetry(database.damageWatch(), env.timers());
         this.observers = new Observers(runner, env, salvageRetry, host::observerExecutor, host::reportUnhandled);
         this.logins = new Logins(
-                database.databaseId(), host.logins(), LoginTarget.of(database), env.clock(), env.timers(), loop);
+                database.databaseId(),
+                host.logins(),
+                LoginTarget.of(database, config.sync().peerKey()),
+                env.clock(),
+                env.timers(),
+                env.randomness(),
+                loop);
+        database.revocations().whenAdded(logins::forgetRevoked);
         logins.view().users().forEach(database::onSavedLogin);
         CoalescingTimer loginRestart = new CoalescingTimer(env.timers(), logins::restartAfterFullHeap);
         database.readFailures().whenHeapWasFull(cause -> loginRestart.schedule(0));

@@ -50,7 +50,7 @@ final class Methods {
     static final Set<String> EXPIRING_REQUESTS = Set.of("auth.handler", "presence.connectionRequests", "trust.serve");
 
     /** The requests besides statements whose reply confirms something durable. Closing waits for their outcome. */
-    static final Set<String> WRITES = Set.of(COMMIT, "auth.logout", "smallPeerInfo.set");
+    static final Set<String> WRITES = Set.of(COMMIT, "auth.logout", "auth.lock", "auth.remember", "smallPeerInfo.set");
 
     /** The calls whose results the engine sends in parts. */
     static final Set<String> WITH_ROWS = Set.of(EXECUTE, EXECUTE_IN_TRANSACTION, OBSERVE);

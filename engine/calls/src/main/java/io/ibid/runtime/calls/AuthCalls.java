@@ -5,6 +5,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.Departure;
 import io.ibid.runtime.login.ExpirationHandler;
 import io.ibid.runtime.login.ExpirationHandlers;
 import io.ibid.runtime.login.LoginOutcome;
@@ -44,7 +45,15 @@ public final class AuthCalls {
         LoginStatus status = engine.newLoginStatus(server);
         calls.beforeEach(status::read);
         calls.register("auth.login", request -> logIn(server, status, request));
-        calls.register("auth.logout", this::logOut);
+        calls.register("auth.logout", request -> leave(Departure.LOGOUT, request));
+        calls.register("auth.lock", request -> leave(Departure.LOCK, request));
+        calls.register(
+                "auth.remember",
+                request -> lifecycle.remember(request.text("secret"), request.optionalText("userID"), request::end));
+        calls.register("auth.switchTo", request -> switchTo(server, status, request));
+        calls.register(
+                "auth.rememberedUsers",
+                request -> request.replyInTurn(lifecycle.order(), () -> rememberedUsers(server)));
         calls.register("auth.status", request -> request.replyInTurn(lifecycle.order(), () -> describe(status.read())));
         calls.register("auth.observe", watch -> watch.follow(status.user(), AuthCalls::describe));
         calls.register("auth.handler", watch -> addHandler(server, watch));
@@ -52,8 +61,17 @@ public final class AuthCalls {
     }
 
     private static void registerUnsupported(Calls calls) {
-        for (String name :
-                List.of("auth.login", "auth.logout", "auth.status", "auth.observe", "auth.handler", "auth.handled")) {
+        for (String name : List.of(
+                "auth.login",
+                "auth.logout",
+                "auth.lock",
+                "auth.remember",
+                "auth.switchTo",
+                "auth.rememberedUsers",
+                "auth.status",
+                "auth.observe",
+                "auth.handler",
+                "auth.handled")) {
             calls.register(
                     name,
                     call -> call.fail(new IbidException(
@@ -91,12 +109,32 @@ public final class AuthCalls {
         }
     }
 
+    /** Replies once the user's login is in effect. */
+    private void switchTo(ServerAddress server, LoginStatus status, Call request) {
+        lifecycle.switchTo(request.text("userID"), request.text("secret"), refusal -> {
+            if (refusal != null) {
+                request.fail(refusal);
+                return;
+            }
+            logins.handlers(server).prefer(request.client());
+            logins.whenApplied(failure -> {
+                status.user().refresh();
+                request.end(failure);
+            });
+        });
+    }
+
+    private Value rememberedUsers(ServerAddress server) {
+        return new Value.Array(
+                logins.rememberedUsers(server).stream().<Value>map(Value::of).toList());
+    }
+
     /** A handler that stays could log the former user in again, so some SDKs remove those of all clients. */
-    private void logOut(Call request) {
+    private void leave(Departure departure, Call request) {
         if (request.flag("removesHandlers")) {
             List.copyOf(handlers).forEach(Handler::remove);
         }
-        lifecycle.logOut(request::end);
+        lifecycle.leave(departure, request::end);
     }
 
     /** Returns the outcome of a login as clients receive it. */

@@ -51,6 +51,7 @@ public final class Revocations implements SideChannel, SystemCollection {
     private final Set<RevocationPeer> peers = new LinkedHashSet<>();
     private final AtomicLong version = new AtomicLong();
     private long bytes;
+    private Runnable onAdded = () -> {};
     private volatile boolean isEnforced = true;
 
     /** Signs revocations again. Null except on a server that has retired an authority. */
@@ -77,6 +78,11 @@ public final class Revocations implements SideChannel, SystemCollection {
             byId.put(revocation.id(), revocation);
             bytes += encoded.length;
         }
+    }
+
+    /** Sets the listener that runs once further revocations are in effect. Call it before the loop runs. */
+    public void whenAdded(Runnable listener) {
+        onAdded = listener;
     }
 
     /** Makes this server pass later revocations on under this signature, whichever authority has signed them. */
@@ -215,6 +221,7 @@ public final class Revocations implements SideChannel, SystemCollection {
         }
         version.incrementAndGet();
         endSessions.accept((device, grant) -> findAmong(added, device, grant));
+        onAdded.run();
         for (RevocationPeer peer : List.copyOf(peers)) {
             if (peer != source) {
                 peer.enqueue(added);

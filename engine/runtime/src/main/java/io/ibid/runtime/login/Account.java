@@ -41,6 +41,7 @@ final class Account {
     private final Executor whenApplied;
     private final Renewal renewal;
     private final ExpirationHandlers handlers;
+    private final UserSwitch userSwitch;
     private final TokenExchange exchange;
     private final CredentialRefresh refresh;
     private final List<Attempt> attempts = new ArrayList<>();
@@ -82,6 +83,7 @@ final class Account {
         this.renewal = new Renewal(context.timers(), this::current, this::renew);
         this.handlers =
                 new ExpirationHandlers(context.timers(), this::current, () -> !attempts.isEmpty(), renewal::endPause);
+        this.userSwitch = new UserSwitch(context, kept, server.toString(), this::enter);
         TokenExchange.Attempts exchanges = (former, done) -> new LoginAttempt(context, server, former, isObeyed, done);
         this.exchange = new TokenExchange(context, exchanges, this::onExchanged);
         this.refresh = new CredentialRefresh(context, exchanges, this::current, this::onRefreshed);
@@ -93,6 +95,10 @@ final class Account {
 
     ExpirationHandlers handlers() {
         return handlers;
+    }
+
+    UserSwitch userSwitch() {
+        return userSwitch;
     }
 
     /** Returns the last login, even if it has expired; null before the first one and after a logout. */
@@ -187,6 +193,7 @@ final class Account {
     private final class Attempt {
         private final LoginAttempt run;
         private final @Nullable String userAtStart;
+        private final boolean isOfHandler = handlers.isCalling();
         private final Consumer<LoginOutcome> done;
 
         Attempt(Secret with, @Nullable String userAtStart, Consumer<LoginOutcome> done) {
@@ -205,13 +212,12 @@ final class Account {
                 done.accept(outcome); // a discarded attempt changes nothing
                 return;
             }
-            LoginOutcome result = outcome instanceof Accepted(ServerLogin login) && renewsFormerUser(login)
-                    ? Failed.of(new IbidException(
-                            ErrorCode.AUTHENTICATION_FAILED,
-                            "the login was discarded, because the user has changed meanwhile"))
-                    : outcome;
+            LoginOutcome result = outcome instanceof Accepted accepted ? checkUser(accepted) : outcome;
             switch (result) {
-                case Accepted accepted -> recordSuccess(accepted.login());
+                case Accepted accepted -> {
+                    forgetExpired();
+                    recordSuccess(accepted.login());
+                }
                 case Failed failed -> recordFailure(failed.cause());
             }
             try {
@@ -221,9 +227,44 @@ final class Account {
             }
         }
 
-        private boolean renewsFormerUser(ServerLogin login) {
-            return login.userId().equals(userAtStart) && !login.userId().equals(user());
+        /** After a switch, a handler that still has the former user's token must not bring that user back. */
+        private LoginOutcome checkUser(Accepted accepted) {
+            String next = accepted.login().userId();
+            String present = user();
+            if (next.equals(present)) {
+                return accepted;
+            }
+            if (next.equals(userAtStart)) {
+                return discarded("the user has changed meanwhile");
+            }
+            if (isOfHandler && present != null && kept.findRemembered(server.toString(), present) != null) {
+                return discarded("the expiration handler was to renew the login of " + present
+                        + ", but the token is of " + next + "; call lock before another user logs in");
+            }
+            return accepted;
         }
+
+        private static Failed discarded(String cause) {
+            return Failed.of(
+                    new IbidException(ErrorCode.AUTHENTICATION_FAILED, "the login was discarded, because " + cause));
+        }
+    }
+
+    /** Makes a remembered login the present one, by the usual change of user. */
+    private void enter(ServerLogin login) {
+        List.copyOf(attempts).forEach(Attempt::discard);
+        provider = null;
+        recordSuccess(login);
+        handlers.onSwitched();
+        onChanged.run();
+    }
+
+    /** An absent user's expired login stays until a server is reached, because a wrong clock may yet be corrected. */
+    private void forgetExpired() {
+        String present = user();
+        kept.forget(each -> each.server().equals(server.toString())
+                && !each.login().isValid()
+                && !each.login().userId().equals(present));
     }
 
     private void recordSuccess(ServerLogin login) {
@@ -325,10 +366,10 @@ final class Account {
         onChanged.run();
     }
 
-    void logOut() {
+    void leave(Departure departure) {
         refresh.cancel();
         exchange.cancel();
-        kept.remove(server.toString());
+        kept.remove(server.toString(), departure);
         secret = null;
         provider = null;
         failure = null;

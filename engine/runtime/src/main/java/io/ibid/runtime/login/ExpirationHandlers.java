@@ -83,6 +83,17 @@ public final class ExpirationHandlers {
         call.abandon = handler.call(left, call::end);
     }
 
+    boolean isCalling() {
+        return inFlight != null;
+    }
+
+    /** A switch of users is not the login that the call in flight was asked for, so that call goes on. */
+    void onSwitched() {
+        if (inFlight != null) {
+            inFlight.before = current.get();
+        }
+    }
+
     /** Abandons the call in flight, whose {@code done} then never runs. */
     void abandon() {
         HandlerCall call = inFlight;
@@ -96,7 +107,7 @@ public final class ExpirationHandlers {
     private final class HandlerCall {
         private final ExpirationHandler handler;
         private final Runnable done;
-        private final @Nullable ServerLogin before = current.get();
+        private @Nullable ServerLogin before = current.get();
         private final long limitMs;
         private long leftMs;
         private Runnable abandon = () -> {};

@@ -16,12 +16,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * The last login at each server, which is saved for the next process: a device that starts without a network is still
  * logged in until the login expires. An expired login is kept too, because its permissions still bind the device.
+ * The {@linkplain RememberedLogin remembered logins} are saved in the same write.
  *
  * <p>A change takes effect in memory at once, and is written off the loop, one write at a time. Loop only.
  */
@@ -30,18 +32,24 @@ public final class KeptLogins {
 
     private static final long RETRY_MS = 3_000;
 
+    /** The field of the stored form that is no server's URL. */
+    private static final String REMEMBERED = "remembered";
+
     private final LoginStore store;
     private final Offload offload;
     private final Timers timers;
 
-    /** Immutable, and replaced by each change. */
-    private Map<String, ServerLogin> byServer;
+    /** All that is saved. Immutable. */
+    private record SavedLogins(Map<String, ServerLogin> byServer, List<RememberedLogin> remembered) {}
+
+    /** Replaced by each change. */
+    private volatile SavedLogins present;
 
     /** The logins that the store holds. */
-    private Map<String, ServerLogin> saved;
+    private SavedLogins saved;
 
     /** The logins of the last write, whether or not it has succeeded; null before the first. */
-    private @Nullable Map<String, ServerLogin> attempted;
+    private @Nullable SavedLogins attempted;
 
     /** The tasks that wait for the write in flight; null if there is no write in flight. */
     private @Nullable List<Runnable> waiting;
@@ -56,31 +64,80 @@ public final class KeptLogins {
         this.store = store;
         this.offload = offload;
         this.timers = timers;
-        this.byServer = Collections.unmodifiableMap(decode(store.read(), reader, clock));
-        this.saved = byServer;
+        this.saved = decode(store.read(), reader, clock);
+        this.present = saved;
     }
 
     /** Returns the logins by the URLs of their servers. The map never changes. */
     public Map<String, ServerLogin> all() {
-        return byServer;
+        return present.byServer();
     }
 
+    /** Also renews the remembered login of that user. */
     public void put(String server, ServerLogin login) {
-        Map<String, ServerLogin> next = new TreeMap<>(byServer);
+        Map<String, ServerLogin> next = new TreeMap<>(all());
         next.put(server, login);
-        replace(next);
+        replace(
+                next,
+                remembered().stream()
+                        .map(each -> each.isOf(server, login.userId()) ? each.withLogin(login) : each)
+                        .toList());
     }
 
-    public void remove(String server) {
-        Map<String, ServerLogin> next = new TreeMap<>(byServer);
+    public void remove(String server, Departure departure) {
+        Map<String, ServerLogin> next = new TreeMap<>(all());
         if (next.remove(server) != null) {
-            replace(next);
+            replace(next, rememberedAfter(server, departure));
         }
     }
 
-    private void replace(Map<String, ServerLogin> next) {
-        byServer = Collections.unmodifiableMap(next);
+    private List<RememberedLogin> rememberedAfter(String server, Departure departure) {
+        ServerLogin leaving = all().get(server);
+        return leaving == null || departure == Departure.LOCK
+                ? remembered()
+                : rememberedExcept(each -> each.isOf(server, leaving.userId()));
+    }
+
+    /** Any thread. */
+    List<RememberedLogin> remembered() {
+        return present.remembered();
+    }
+
+    @Nullable
+    RememberedLogin findRemembered(String server, String user) {
+        return remembered().stream()
+                .filter(each -> each.isOf(server, user))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Replaces what is remembered of that user. */
+    void remember(RememberedLogin login) {
+        List<RememberedLogin> next = new ArrayList<>(
+                rememberedExcept(each -> each.isOf(login.server(), login.login().userId())));
+        next.add(login);
+        replace(all(), next);
+    }
+
+    void forget(Predicate<RememberedLogin> isErased) {
+        List<RememberedLogin> next = rememberedExcept(isErased);
+        if (next.size() < remembered().size()) {
+            replace(all(), next);
+        }
+    }
+
+    private List<RememberedLogin> rememberedExcept(Predicate<RememberedLogin> isOmitted) {
+        return remembered().stream().filter(each -> !isOmitted.test(each)).toList();
+    }
+
+    private void replace(Map<String, ServerLogin> byServer, List<RememberedLogin> remembered) {
+        present = new SavedLogins(Collections.unmodifiableMap(new TreeMap<>(byServer)), List.copyOf(remembered));
         save();
+    }
+
+    /** Tells a task of {@link #whenSaved} whether the write has succeeded. */
+    boolean isSaved() {
+        return retry == null && !isClosed;
     }
 
     /** Runs the task once the present logins are written, or their write has failed. That may be at once. */
@@ -112,10 +169,10 @@ public final class KeptLogins {
 
     @RetriedOnFullHeap
     private void write(List<Runnable> tasks) {
-        Map<String, ServerLogin> logins = byServer;
-        boolean hasUserLeft = saved.entrySet().stream().anyMatch(each -> {
-            ServerLogin present = logins.get(each.getKey());
-            return present == null || !present.userId().equals(each.getValue().userId());
+        SavedLogins logins = present;
+        boolean hasUserLeft = saved.byServer().entrySet().stream().anyMatch(each -> {
+            ServerLogin now = logins.byServer().get(each.getKey());
+            return now == null || !now.userId().equals(each.getValue().userId());
         });
         boolean isRepeated = logins.equals(attempted);
         attempted = logins;
@@ -131,13 +188,13 @@ public final class KeptLogins {
     }
 
     @RetriedOnFullHeap
-    private boolean isOutdated(Map<String, ServerLogin> logins) {
-        return !logins.equals(byServer);
+    private boolean isOutdated(SavedLogins logins) {
+        return !logins.equals(present);
     }
 
     /** Runs off the loop. A restart must not bring back a user who has left, and deleting needs no free space. */
     @RetriedOnFullHeap
-    private void writeOrDelete(Map<String, ServerLogin> logins, boolean hasUserLeft, boolean isRepeated) {
+    private void writeOrDelete(SavedLogins logins, boolean hasUserLeft, boolean isRepeated) {
         try {
             store.write(encode(logins));
         } catch (IOException failure) {
@@ -148,9 +205,19 @@ public final class KeptLogins {
         }
     }
 
-    /** Removes all logins from the store. Runs off the loop. */
-    void delete() {
-        delete(false);
+    /** Leaves only the logins in the store that stay remembered. Runs off the loop, after {@link #close}. */
+    void removeAfterClose(String server, Departure departure) {
+        present = new SavedLogins(Collections.emptySortedMap(), rememberedAfter(server, departure));
+        if (remembered().isEmpty()) {
+            delete(false);
+            return;
+        }
+        try {
+            store.write(encode(present));
+        } catch (IOException e) {
+            log.warn("Cannot save the remembered logins in {}, so they are erased: {}", store, e.getMessage());
+            delete(false);
+        }
     }
 
     private void delete(boolean isRepeated) {
@@ -167,7 +234,7 @@ public final class KeptLogins {
     }
 
     @RetriedOnFullHeap
-    private void onWritten(Map<String, ServerLogin> logins, @Nullable Throwable failure) {
+    private void onWritten(SavedLogins logins, @Nullable Throwable failure) {
         if (retry != null) {
             retry.cancel();
         } else if (failure != null) {
@@ -181,11 +248,14 @@ public final class KeptLogins {
 
     // ---- the stored form
 
-    private static Map<String, ServerLogin> decode(
-            byte @Nullable [] content, LoginCredential.Reader reader, Clock clock) {
+    private static SavedLogins decode(byte @Nullable [] content, LoginCredential.Reader reader, Clock clock) {
         Map<String, ServerLogin> logins = new TreeMap<>();
+        List<RememberedLogin> remembered = new ArrayList<>();
         try {
             if (content != null && Json.parse(content) instanceof Value.Struct servers) {
+                if (servers.get(REMEMBERED) instanceof Value.Array(List<Value> entries)) {
+                    entries.forEach(entry -> decodeRemembered(entry, reader, clock, remembered));
+                }
                 for (int i = 0; i < servers.size(); i++) {
                     ServerLogin login = decodeLogin(servers.value(i), reader, clock);
                     if (login != null) {
@@ -196,7 +266,29 @@ public final class KeptLogins {
         } catch (IbidException e) {
             log.warn("Cannot read the saved logins; a new login is needed: {}", e.getMessage());
         }
-        return logins;
+        return new SavedLogins(Collections.unmodifiableMap(logins), List.copyOf(remembered));
+    }
+
+    /** Skips a damaged entry, and one whose last attempt a kill has interrupted. */
+    private static void decodeRemembered(
+            Value entry, LoginCredential.Reader reader, Clock clock, List<RememberedLogin> remembered) {
+        try {
+            if (entry instanceof Value.Struct fields
+                    && fields.get("server") instanceof Value.Text(String server)
+                    && fields.get("salt") instanceof Value.Text(String salt)
+                    && fields.get("iterations") instanceof Value.Int(long iterations)
+                    && fields.get("hash") instanceof Value.Text(String hash)
+                    && fields.get("failures") instanceof Value.Int(long failures)
+                    && failures < RememberedLogin.FAILURES_MAX) {
+                ServerLogin login = decodeLogin(fields.get("login"), reader, clock);
+                if (login != null) {
+                    remembered.add(
+                            new RememberedLogin(server, login, new SecretVerifier(salt, iterations, hash), failures));
+                }
+            }
+        } catch (IbidException e) {
+            log.warn("Cannot read a remembered login; its user must log in again: {}", e.getMessage());
+        }
     }
 
     /** Returns null if a field is missing. */
@@ -220,10 +312,28 @@ public final class KeptLogins {
                 ServerLogin.setsOf(fields));
     }
 
-    private static byte[] encode(Map<String, ServerLogin> logins) {
-        Value.Struct.Builder servers = Value.Struct.builder(logins.size());
-        logins.forEach((server, login) -> servers.put(server, encodeLogin(login)));
+    private static byte[] encode(SavedLogins logins) {
+        Value.Struct.Builder servers = Value.Struct.builder();
+        logins.byServer().forEach((server, login) -> servers.put(server, encodeLogin(login)));
+        if (!logins.remembered().isEmpty()) {
+            servers.put(
+                    REMEMBERED,
+                    new Value.Array(logins.remembered().stream()
+                            .map(KeptLogins::encodeRemembered)
+                            .toList()));
+        }
         return Json.write(servers.build()).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static Value encodeRemembered(RememberedLogin remembered) {
+        return Value.Struct.builder()
+                .put("server", Value.of(remembered.server()))
+                .put("login", encodeLogin(remembered.login()))
+                .put("salt", Value.of(remembered.verifier().salt()))
+                .put("iterations", Value.of(remembered.verifier().iterations()))
+                .put("hash", Value.of(remembered.verifier().hash()))
+                .put("failures", Value.of(remembered.failures()))
+                .build();
     }
 
     private static Value.Struct encodeLogin(ServerLogin login) {

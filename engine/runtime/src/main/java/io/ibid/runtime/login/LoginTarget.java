@@ -1,5 +1,6 @@
 package io.ibid.runtime.login;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.PeerKey;
@@ -19,10 +20,13 @@ public interface LoginTarget {
     /** Returns the digest of the stored revocations, so that a server which has the same ones sends none. */
     String revocationsDigest();
 
+    /** Returns whether this device knows a revocation of this grant of its own. Any thread. */
+    boolean isRevoked(Grant grant);
+
     /** Stores those of the encoded revocations that the authority has signed, and then runs {@code done}. */
     void addRevocations(List<byte[]> encodings, PeerKey authority, Runnable done);
 
-    static LoginTarget of(Database database) {
+    static LoginTarget of(Database database, PeerKey device) {
         return new LoginTarget() {
             @Override
             public void setLogin(Login login, Runnable applied, Consumer<IbidException> failed) {
@@ -37,6 +41,11 @@ public interface LoginTarget {
             @Override
             public String revocationsDigest() {
                 return database.revocations().digestText();
+            }
+
+            @Override
+            public boolean isRevoked(Grant grant) {
+                return database.revocations().find(device, grant) != null;
             }
 
             @Override

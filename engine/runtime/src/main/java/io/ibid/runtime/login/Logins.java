@@ -4,6 +4,7 @@ import io.ibid.core.auth.LoginSets;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Randomness;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -84,8 +85,16 @@ public final class Logins {
     private volatile LoginView view;
 
     /** Reads the logins that an earlier process has kept. Any thread, before the loop uses this object. */
-    public Logins(String databaseId, LoginHost host, LoginTarget target, Clock clock, Timers timers, Executor loop) {
-        this.context = new LoginContext(clock, timers, loop, host, target, new LoginProtocol(databaseId, host, clock));
+    public Logins(
+            String databaseId,
+            LoginHost host,
+            LoginTarget target,
+            Clock clock,
+            Timers timers,
+            Randomness randomness,
+            Executor loop) {
+        this.context = new LoginContext(
+                clock, timers, randomness, loop, host, target, new LoginProtocol(databaseId, host, clock));
         this.kept = new KeptLogins(host.store(), host.reader(), host.offload(), clock, timers);
         this.view = new LoginView(kept.all(), List.of(), null, published);
     }
@@ -208,28 +217,71 @@ public final class Logins {
      * Discards the login, the secret and the attempts in flight. Later writes belong to the next user.
      *
      * @param done runs once a restart can no longer bring the login back. It never runs if {@link #close} came first;
-     *     see {@link #logOutAfterClose}
+     *     see {@link #leaveAfterClose}
      */
-    public void logOut(ServerAddress server, Runnable done) {
+    public void leave(ServerAddress server, Departure departure, Runnable done) {
         if (isClosed) {
             return;
         }
         try {
-            accountAt(server, false).logOut();
+            accountAt(server, false).leave(departure);
         } finally { // the loop survives a failed read of the store, and the caller must not wait for ever
             kept.whenSaved(done);
         }
     }
 
+    /** See {@link #leave}. */
+    public void logOut(ServerAddress server, Runnable done) {
+        leave(server, Departure.LOGOUT, done);
+    }
+
     /**
-     * Deletes the saved logins if there is one at this server, so that the next opening does not bring its user back.
+     * Deletes the present logins if there is one at this server, so that the next opening does not bring its user back.
      * Any thread that may block, once {@link #close} has finished.
      */
-    public void logOutAfterClose(ServerAddress server) {
+    public void leaveAfterClose(ServerAddress server, Departure departure) {
         if (view.hasLoginAt(server)) {
             view = view.withoutLogins();
-            kept.delete();
+            kept.removeAfterClose(server.toString(), departure);
         }
+    }
+
+    // ---- switching users
+
+    /**
+     * Remembers the present login and its renewals under a secret, which replaces that user's former one.
+     *
+     * @param user the user whose secret it is; null for the present user
+     * @param done gets null once the login is saved, or the failure
+     */
+    public void remember(
+            ServerAddress server, String secret, @Nullable String user, Consumer<@Nullable Throwable> done) {
+        accountAt(server, false).userSwitch().remember(secret, user, done);
+    }
+
+    /**
+     * Makes a remembered login the present one, without the server. A failure leaves the present user in place. Do not
+     * call this method or {@link #remember} while one of them is in flight.
+     *
+     * @param done gets null once the change is saved, or the failure. See {@link #whenApplied} for its effect
+     */
+    public void switchTo(ServerAddress server, String user, String secret, Consumer<@Nullable Throwable> done) {
+        accountAt(server, false).userSwitch().switchTo(user, secret, done);
+    }
+
+    /** Returns the users to whom {@link #switchTo} can switch now, in ascending order. Any thread. */
+    public List<String> rememberedUsers(ServerAddress server) {
+        return kept.remembered().stream()
+                .filter(each -> each.server().equals(server.toString()))
+                .filter(each -> each.login().isValid() && !each.isRevokedBy(context.target()::isRevoked))
+                .map(each -> each.login().userId())
+                .sorted()
+                .toList();
+    }
+
+    /** Erases the remembered logins that a known revocation matches. */
+    public void forgetRevoked() {
+        kept.forget(each -> each.isRevokedBy(context.target()::isRevoked));
     }
 
     // ---- dialling

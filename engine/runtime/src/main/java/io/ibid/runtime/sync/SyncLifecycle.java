@@ -9,6 +9,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.Departure;
 import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.sync.TransportConditions.Failure;
 import io.ibid.runtime.sync.TransportConditions.Source;
@@ -252,15 +253,29 @@ public final class SyncLifecycle {
     }
 
     /** Stops sync, and discards the login. {@code done} runs once a restart can no longer bring the login back. */
-    public void logOut(Consumer<@Nullable Throwable> done) {
-        ServerAddress own = Objects.requireNonNull(server, "the database has no server");
-        add(ended -> stopNow(failure -> discardLogin(own, () -> ended.accept(failure))), done);
+    public void leave(Departure departure, Consumer<@Nullable Throwable> done) {
+        ServerAddress own = ownServer();
+        add(ended -> stopNow(failure -> discardLogin(own, departure, () -> ended.accept(failure))), done);
     }
 
-    /** {@link Logins#logOut} runs {@code done} even if it throws, so its failure is the loop's and not the setter's. */
-    private void discardLogin(ServerAddress own, Runnable done) {
+    /** See {@link Logins#remember}. A later lock waits for it. */
+    public void remember(String secret, @Nullable String user, Consumer<@Nullable Throwable> done) {
+        add(ended -> logins.remember(ownServer(), secret, user, ended), done);
+    }
+
+    /** See {@link Logins#switchTo}. Like a login, it neither starts nor stops sync. */
+    public void switchTo(String user, String secret, Consumer<@Nullable Throwable> done) {
+        add(ended -> logins.switchTo(ownServer(), user, secret, ended), done);
+    }
+
+    private ServerAddress ownServer() {
+        return Objects.requireNonNull(server, "the database has no server");
+    }
+
+    /** {@link Logins#leave} runs {@code done} even if it throws, so its failure is the loop's and not the setter's. */
+    private void discardLogin(ServerAddress own, Departure departure, Runnable done) {
         try {
-            logins.logOut(own, done);
+            logins.leave(own, departure, done);
         } catch (RuntimeException | Error e) {
             loop.execute(() -> {
                 throw e;

@@ -10,19 +10,24 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.WritePermit;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Randomness;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.link.ServerAddress;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Random;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -77,7 +82,7 @@ class LoginsTest {
 
     private record Task(long atMs, long order, Runnable work) {}
 
-    private final class Host implements Clock, Timers, LoginStore, LoginHttp, LoginTarget {
+    private final class Host implements Clock, Timers, Randomness, LoginStore, LoginHttp, LoginTarget {
         private final PriorityQueue<Task> tasks =
                 new PriorityQueue<>(Comparator.comparingLong(Task::atMs).thenComparingLong(Task::order));
         private long nowMs = 1_000;
@@ -87,6 +92,9 @@ class LoginsTest {
         private int status = 200;
         private String suffix = "+";
         private byte @Nullable [] stored;
+        private boolean isDiskFull;
+        private final List<String> revokedUsers = new ArrayList<>();
+        private final Random random = new Random(1);
 
         void advance(long ms) {
             long endMs = nowMs + ms;
@@ -121,7 +129,10 @@ class LoginsTest {
         }
 
         @Override
-        public void write(byte[] content) {
+        public void write(byte[] content) throws IOException {
+            if (isDiskFull) {
+                throw new IOException("the disk is full");
+            }
             stored = content;
             events.add("saved");
         }
@@ -169,6 +180,21 @@ class LoginsTest {
         }
 
         @Override
+        public void fill(byte[] bytes) {
+            random.nextBytes(bytes);
+        }
+
+        @Override
+        public long below(long bound) {
+            return random.nextLong(bound);
+        }
+
+        @Override
+        public boolean isRevoked(Grant grant) {
+            return revokedUsers.contains(grant.userId());
+        }
+
+        @Override
         public StoreId storeId() {
             return new StoreId(1, 2);
         }
@@ -192,10 +218,15 @@ class LoginsTest {
                 host,
                 host,
                 (work, done) -> host.after(OFFLOAD_MS, () -> {
-                    work.run();
+                    try {
+                        work.run();
+                    } catch (UncheckedIOException failure) {
+                        done.accept(failure);
+                        return;
+                    }
                     done.accept(null);
                 }));
-        return new Logins("shop", effects, host, host, host, task -> host.after(0, task));
+        return new Logins("shop", effects, host, host, host, host, task -> host.after(0, task));
     }
 
     private void logIn(ServerAddress server, String user) {
@@ -475,5 +506,207 @@ class LoginsTest {
         assertThat(events).contains("ann").doesNotContain("ben", "development");
         host.advance(2_000);
         assertThat(events).endsWith("ben");
+    }
+
+    // ---- switching users
+
+    private static final String DONE = "done";
+
+    private String outcomeOf(Consumer<Consumer<@Nullable Throwable>> operation) {
+        List<String> outcomes = new ArrayList<>();
+        operation.accept(failure -> outcomes.add(failure == null ? DONE : failure.getMessage()));
+        host.advance(100);
+        assertThat(outcomes).hasSize(1);
+        return outcomes.getFirst();
+    }
+
+    /** Each user's secret is the name with an exclamation mark. */
+    private void remember(String... users) {
+        for (String user : users) {
+            logIn(MAIN, user);
+            host.advance(100);
+            assertThat(outcomeOf(done -> logins.remember(MAIN, user + "!", null, done)))
+                    .isEqualTo(DONE);
+        }
+    }
+
+    private String switchTo(String user, String secret) {
+        return outcomeOf(done -> logins.switchTo(MAIN, user, secret, done));
+    }
+
+    private void leave(Departure departure) {
+        logins.leave(MAIN, departure, () -> {});
+        host.advance(100);
+    }
+
+    private void killAndRestart() {
+        host.tasks.clear();
+        logins = open();
+        logins.expect(MAIN);
+        host.advance(100);
+    }
+
+    private @Nullable String user() {
+        return logins.view().userInEffect(MAIN);
+    }
+
+    private String savedText() {
+        return new String(host.stored, StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void a_lock_lasts_through_a_restart_until_a_user_gives_the_own_secret() {
+        remember("ben", "ann");
+        leave(Departure.LOCK);
+        killAndRestart();
+        assertThat(logins.view().identifying()).isNull();
+        assertThat(logins.rememberedUsers(MAIN)).containsExactly("ann", "ben");
+        assertThat(logins.rememberedUsers(OTHER)).isEmpty();
+
+        assertThat(switchTo("ben", "ann!")).endsWith("attempts left: 9");
+        assertThat(user()).isNull();
+        assertThat(switchTo("ben", "ben!")).isEqualTo(DONE);
+        killAndRestart();
+        assertThat(user()).isEqualTo("ben");
+        assertThat(host.loginRequests).isEqualTo(2);
+        assertThat(savedText()).doesNotContain("ben!");
+    }
+
+    @Test
+    void a_logout_erases_only_the_present_users_remembered_login() {
+        remember("ben", "ann");
+        leave(Departure.LOGOUT);
+        assertThat(savedText()).doesNotContain("ann");
+        assertThat(switchTo("ann", "ann!")).contains("remembers no login");
+        assertThat(logins.rememberedUsers(MAIN)).containsExactly("ben");
+    }
+
+    @Test
+    void a_logout_after_closing_keeps_the_other_remembered_logins() {
+        remember("ben", "ann");
+        logins.close(() -> {});
+        logins.leaveAfterClose(MAIN, Departure.LOGOUT);
+        killAndRestart();
+        assertThat(user()).isNull();
+        assertThat(logins.rememberedUsers(MAIN)).containsExactly("ben");
+    }
+
+    @Test
+    void the_tenth_wrong_secret_in_a_row_erases_the_login() {
+        remember("ann", "ben");
+        switchTo("ann", "0");
+        switchTo("ann", "ann!");
+        switchTo("ben", "ben!");
+        for (int left = 9; left > 0; left--) {
+            assertThat(switchTo("ann", "0")).endsWith("attempts left: " + left);
+            killAndRestart();
+        }
+        assertThat(switchTo("ann", "0")).contains("was erased");
+        assertThat(savedText()).doesNotContain("ann");
+        assertThat(user()).isEqualTo("ben");
+    }
+
+    @Test
+    void an_attempt_counts_even_if_a_kill_interrupts_its_check() {
+        remember("ann");
+        for (int i = 0; i < 10; i++) {
+            assertThat(logins.rememberedUsers(MAIN)).containsExactly("ann");
+            logins.switchTo(MAIN, "ann", "0", failure -> {});
+            host.advance(OFFLOAD_MS);
+            killAndRestart();
+        }
+        assertThat(logins.rememberedUsers(MAIN)).isEmpty();
+    }
+
+    @Test
+    void no_secret_is_checked_while_the_attempt_cannot_be_saved() {
+        remember("ann", "ben");
+        host.isDiskFull = true;
+        assertThat(List.of(switchTo("ann", "0"), switchTo("ann", "ann!")))
+                .allMatch(text -> text.startsWith("Cannot save"));
+        host.isDiskFull = false;
+        assertThat(switchTo("ann", "0")).endsWith("attempts left: 9");
+    }
+
+    @Test
+    void a_remembered_login_expires_unless_it_is_renewed() {
+        remember("ann", "ben");
+        host.advance(40_000);
+        logIn(MAIN, "ben");
+        host.advance(40_000);
+        leave(Departure.LOCK);
+        assertThat(logins.rememberedUsers(MAIN)).containsExactly("ben");
+        assertThat(switchTo("ann", "ann!")).contains("has expired");
+        assertThat(switchTo("ben", "ben!")).isEqualTo(DONE);
+
+        logIn(MAIN, "ann");
+        host.advance(100);
+        assertThat(logins.rememberedUsers(MAIN)).containsExactly("ben");
+    }
+
+    @Test
+    void a_login_that_the_server_has_rejected_cannot_be_switched_to() {
+        remember("ann");
+        logins.onRejected(MAIN, "jwt-1");
+        leave(Departure.LOCK);
+        killAndRestart();
+        assertThat(switchTo("ann", "ann!")).contains("has expired");
+    }
+
+    @Test
+    void a_revocation_during_the_check_of_the_secret_erases_the_login() {
+        remember("ann", "ben");
+        host.after(OFFLOAD_MS + 1, () -> {
+            host.revokedUsers.add("ann");
+            logins.forgetRevoked();
+        });
+        assertThat(switchTo("ann", "ann!")).contains("remembers no login");
+        assertThat(savedText()).doesNotContain("ann");
+    }
+
+    @Test
+    void a_damaged_entry_costs_only_its_own_user_the_login() {
+        remember("ann", "ben");
+        host.stored = savedText().replaceFirst("salt", "sale").getBytes(StandardCharsets.UTF_8);
+        killAndRestart();
+        assertThat(logins.rememberedUsers(MAIN)).containsExactly("ben");
+    }
+
+    @Test
+    void a_secret_is_not_remembered_for_the_user_who_has_come_meanwhile() {
+        remember("ann");
+        assertThat(outcomeOf(done -> logins.remember(MAIN, "ben!", "ben", done)))
+                .contains("the user has changed");
+    }
+
+    @Test
+    void a_handler_that_was_called_before_a_switch_does_not_bring_the_former_user_back() {
+        remember("ben", "ann");
+        logins.handlers(MAIN).add(new ExpirationHandler() {
+            @Override
+            public Runnable call(Duration left, Runnable done) {
+                events.add("called");
+                return () -> {};
+            }
+
+            @Override
+            public String name() {
+                return "slow";
+            }
+
+            @Override
+            public String resultName() {
+                return "stage";
+            }
+        });
+        logins.setDialled(List.of(MAIN.toString()));
+        host.advance(31_000);
+        assertThat(events).contains("called");
+        switchTo("ben", "ben!");
+        host.advance(1_000);
+
+        logIn(MAIN, "ann");
+        host.advance(100);
+        assertThat(user()).isEqualTo("ben");
     }
 }

@@ -7,6 +7,7 @@ import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.Departure;
 import io.ibid.runtime.statement.Thrown;
 import io.ibid.runtime.sync.PowerState;
 import io.ibid.runtime.sync.SetterOrder;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -81,11 +83,21 @@ public final class HostedSync implements HostedDatabase {
         tryChange(() -> lifecycle::stop);
     }
 
-    /** See {@link SyncLifecycle#logOut}. Works after closing too. */
-    public void logOut() {
-        if (!tryChange(() -> lifecycle::logOut)) {
-            database.sync().logins().logOut(Objects.requireNonNull(lifecycle.server()));
+    /** See {@link SyncLifecycle#leave}. Works after closing too. */
+    public void leave(Departure departure) {
+        if (!tryChange(() -> done -> lifecycle.leave(departure, done))) {
+            database.sync().logins().leave(Objects.requireNonNull(lifecycle.server()), departure);
         }
+    }
+
+    /** See {@link SyncLifecycle#remember}. Does not block, and calls back on the loop. */
+    public void remember(String secret, Consumer<@Nullable Throwable> done) {
+        database.loop().execute(() -> lifecycle.remember(secret, null, done));
+    }
+
+    /** See {@link SyncLifecycle#switchTo}. Does not block, and calls back on the loop. */
+    public void switchTo(String user, String secret, Consumer<@Nullable Throwable> done) {
+        database.loop().execute(() -> lifecycle.switchTo(user, secret, done));
     }
 
     @Override

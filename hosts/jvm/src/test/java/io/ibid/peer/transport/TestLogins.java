@@ -1,10 +1,12 @@
 package io.ibid.peer.transport;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.peer.runtime.thread.SecureRandomness;
 import io.ibid.peer.runtime.thread.SystemClock;
 import io.ibid.runtime.login.LoginStore;
 import io.ibid.runtime.login.LoginTarget;
@@ -32,7 +34,8 @@ final class TestLogins implements LoginStore, LoginTarget, Timers {
     /** @param onLogin stands for the database, and gets each login on the loop */
     static void attach(Transport transport, Executor loop, String keptJson, Consumer<Login> onLogin) {
         TestLogins parts = new TestLogins(loop, keptJson, onLogin);
-        transport.useLogins(new Logins("shop", transport.loginHost(parts), parts, new SystemClock(), parts, loop));
+        transport.useLogins(new Logins(
+                "shop", transport.loginHost(parts), parts, new SystemClock(), parts, new SecureRandomness(), loop));
     }
 
     @Override
@@ -61,6 +64,11 @@ final class TestLogins implements LoginStore, LoginTarget, Timers {
     public void setLogin(Login login, Runnable applied, Consumer<IbidException> failed) {
         onLogin.accept(login);
         applied.run();
+    }
+
+    @Override
+    public boolean isRevoked(Grant grant) {
+        return false;
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.Ditto;
+import io.ibid.DittoException;
 import io.ibid.DittoQueryResult;
 import io.ibid.server.RealServer;
 import io.ibid.testkit.Wait;
@@ -121,6 +122,62 @@ final class SharedTillTest {
         assertThat(rows(server, "SELECT * FROM orders")).hasSize(2);
         assertThat(rows(till, "SELECT _id.shop AS shop FROM orders"))
                 .isEqualTo(cleansUp ? List.of() : List.of("{\"shop\":\"north\"}"));
+    }
+
+    private void remember(String secret) {
+        till.getAuth().remember(secret).toCompletableFuture().join();
+    }
+
+    private void switchTo(String user, String secret) {
+        till.getAuth().switchTo(user, secret).toCompletableFuture().join();
+    }
+
+    @Test
+    void users_switch_by_their_secrets_without_the_server_and_each_has_the_own_rights() {
+        remember("1111");
+        logIn("ben", "south");
+        remember("2222");
+        till.getAuth().lock();
+        till.close();
+        provider.replies(200, "{'authenticated':false}");
+        open();
+        assertThat(till.getAuth().getRememberedUsers()).containsExactly("ann", "ben");
+        assertThatThrownBy(() -> order("south")).hasMessageContaining("log");
+        assertThatThrownBy(() -> switchTo("ann", "2222"))
+                .hasCauseInstanceOf(DittoException.AuthenticationException.class);
+
+        switchTo("ann", "1111");
+        CompletableFuture<Void> ofAnn = order("north");
+        switchTo("ben", "2222");
+        assertThat(till.getAuth().getStatus().getUserId()).isEqualTo("ben");
+        assertThat(rows(till, "SELECT * FROM orders")).isEmpty();
+        assertThatThrownBy(() -> order("north")).isInstanceOf(DittoException.class);
+
+        till.sync.start();
+        order("south").join();
+        switchTo("ann", "1111");
+        ofAnn.join();
+        assertThat(rows(server, "SELECT * FROM orders")).hasSize(2);
+    }
+
+    @Test
+    void a_lock_waits_for_an_earlier_call_of_remember() {
+        var unused = till.getAuth().remember("1111");
+        till.getAuth().lock();
+        assertThat(till.getAuth().getRememberedUsers()).containsExactly("ann");
+        assertThat(till.sync.isActive()).isFalse();
+    }
+
+    @Test
+    void a_revocation_erases_the_remembered_login_of_an_absent_user() {
+        remember("1111");
+        logIn("ben", "south");
+        server.call("POST", "/api/v5/auth/revocations", "{'filter':'userID = :u','args':{'u':'ann'}}");
+        Wait.until(() -> till.getAuth().getRememberedUsers().isEmpty());
+        till.close();
+        assertThat(folder.resolve(ShopFixture.TILL).resolve("ditto_auth/logins"))
+                .content()
+                .doesNotContain("remembered");
     }
 
     @Test

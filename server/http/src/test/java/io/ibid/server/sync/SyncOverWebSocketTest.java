@@ -19,6 +19,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.link.Wire;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.Departure;
 import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.login.ServerLogin;
 import io.ibid.runtime.statement.ExecuteOptions;
@@ -156,7 +157,7 @@ class SyncOverWebSocketTest {
         assertThat(login.left()).isBetween(Duration.ofDays(7).minusMinutes(2), Duration.ofDays(7));
         assertThat(login.toString()).doesNotContain(login.credential());
         assertThat(device.sync().logins().current(address())).isEqualTo(login);
-        device.sync().logins().logOut(address());
+        device.sync().logins().leave(address(), Departure.LOGOUT);
         assertThat(device.sync().logins().current(address())).isNull();
     }
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps sync active while any page has started it. A logout stops it for all pages, and {@linkplain LastLogout voids}
+ * Keeps sync active while any page has started it. A logout or lock stops it for all pages, and {@linkplain LastLogout voids}
  * the earlier calls that a frozen page sends again. Loop only.
  */
 public final class TabSync {
@@ -42,6 +42,9 @@ public final class TabSync {
         if (sync.server() != null) {
             calls.intercept("auth.login", this::logIn);
             calls.intercept("auth.logout", this::logOut);
+            calls.intercept("auth.lock", this::logOut);
+            calls.intercept("auth.remember", this::failIfVoided);
+            calls.intercept("auth.switchTo", this::failIfVoided);
         }
     }
 
@@ -107,6 +110,14 @@ public final class TabSync {
         if (lastLogout.isVoided(request)) {
             request.reply(
                     AuthCalls.outcome(null, LoginOutcome.Failed.discarded().error()));
+        } else {
+            next.run();
+        }
+    }
+
+    private void failIfVoided(Call request, Runnable next) {
+        if (lastLogout.isVoided(request)) {
+            request.fail(LoginOutcome.Failed.discarded().error());
         } else {
             next.run();
         }

@@ -10,12 +10,14 @@ import io.ibid.peer.transport.tls.Identity;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.runtime.link.ConnectionException;
 import io.ibid.runtime.link.ServerAddress;
+import io.ibid.runtime.login.Departure;
 import io.ibid.runtime.login.LoginOutcome;
 import io.ibid.runtime.login.LoginView;
 import io.ibid.runtime.login.Logins;
 import io.ibid.runtime.login.Logins.Secret;
 import io.ibid.runtime.login.ServerLogin;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -83,6 +85,11 @@ public final class BlockingLogins {
     /** Returns the login that is valid now, or null. */
     public @Nullable ServerLogin current(ServerAddress server) {
         return view().current(server);
+    }
+
+    /** See {@link Logins#rememberedUsers}. */
+    public List<String> rememberedUsers(ServerAddress server) {
+        return Objects.requireNonNull(logins).rememberedUsers(server);
     }
 
     /** Returns what the logins let this device prove to other peers, and what it demands of them. */
@@ -177,13 +184,13 @@ public final class BlockingLogins {
         }
     }
 
-    /** See {@link Logins#logOut}. Works after closing too. Does not wait for the write lock, which the caller may hold. */
-    public void logOut(ServerAddress server) {
+    /** See {@link Logins#leave}. Works after closing too. Does not wait for the write lock, which the caller may hold. */
+    public void leave(ServerAddress server, Departure departure) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        post(on -> on.logOut(server, () -> done.complete(true)));
+        post(on -> on.leave(server, departure, () -> done.complete(true)));
         awaitUninterruptibly(done);
         if (done.isCancelled()) {
-            MainThread.runOff(() -> Objects.requireNonNull(logins).logOutAfterClose(server));
+            MainThread.runOff(() -> Objects.requireNonNull(logins).leaveAfterClose(server, departure));
         }
     }
 

@@ -14,6 +14,7 @@ import io.ibid.peer.transport.TestKeys;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.runtime.encryption.DataCipher;
+import io.ibid.runtime.login.Departure;
 import io.ibid.runtime.login.KeptLogins;
 import io.ibid.runtime.login.ServerLogin;
 import io.ibid.testkit.LogLines;
@@ -116,7 +117,7 @@ class KeptLoginsTest {
         KeptLogins logins = open();
         logins.put(SERVER, login);
         Path obstacle = Files.createDirectories(directory.resolve("logins.new/obstacle"));
-        logins.remove(SERVER);
+        logins.remove(SERVER, Departure.LOGOUT);
         assertThat(open().all().get(SERVER)).isNull();
 
         logins.put(SERVER, login);
