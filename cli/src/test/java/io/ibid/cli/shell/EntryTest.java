@@ -12,7 +12,7 @@ class EntryTest {
     }
 
     @Test
-    void what_is_blank_is_no_part() {
+    void blank_statements_are_skipped() {
         assertThat(Entry.parts(" ;; -- nothing\n ; SELECT 1;")).containsExactly("SELECT 1;");
         assertThat(Entry.parts("\n")).isEmpty();
     }

@@ -26,7 +26,7 @@ class AbsenceTest extends SessionFixture {
     private static final long DAY_MS = 24 * 3_600_000L;
 
     @BeforeAll
-    static void be_quiet() {
+    static void silenceLogs() {
         ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
     }
 

@@ -39,7 +39,7 @@ class CustodyTest {
     private SimulatedPeer bob;
 
     CustodyTest() {
-        SessionFixture.be_quiet();
+        SessionFixture.silenceLogs();
         board(new Lab());
     }
 

@@ -37,8 +37,8 @@ class ErasureAfterRestoreTest {
     private final Shop shop = new Shop();
 
     @BeforeAll
-    static void be_quiet() {
-        SessionFixture.be_quiet();
+    static void silenceLogs() {
+        SessionFixture.silenceLogs();
     }
 
     private static Database database(SimulatedPeer peer) {

@@ -20,7 +20,7 @@ class FailoverRunTest {
     private final ThresholdCoverage coverage = new ThresholdCoverage();
 
     @BeforeAll
-    static void be_quiet() {
+    static void silenceLogs() {
         ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
     }
 

@@ -12,7 +12,7 @@ class FreshStormsTest {
         long first = Long.getLong("ibid.firstStorm", new SplittableRandom().nextLong(1_000_000_000));
         long last = first + Long.getLong("ibid.storms", 5_000) - 1;
         System.out.println("fresh storms: ./ibid simulate --storm --thresholds tiny --seeds " + first + ".." + last);
-        SimulationRunTest.be_quiet();
+        SimulationRunTest.silenceLogs();
         SimulationRunTest.run(first, last, RunOptions.STORMY.tiny());
     }
 }

@@ -38,7 +38,7 @@ class IndexingTest {
 
     /** A failing disk is a scenario here; its log would fill pages. */
     @BeforeAll
-    static void be_quiet() {
+    static void silenceLogs() {
         ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
     }
 

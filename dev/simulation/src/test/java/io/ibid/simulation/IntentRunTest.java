@@ -20,8 +20,8 @@ class IntentRunTest {
     private static final Set<Long> REPLAYED_BY_DEFAULT = Set.of(0L, 7L, 10L, 11L, 13L, 14L);
 
     @BeforeAll
-    static void be_quiet() {
-        SessionFixture.be_quiet();
+    static void silenceLogs() {
+        SessionFixture.silenceLogs();
     }
 
     static LongStream seeds() {

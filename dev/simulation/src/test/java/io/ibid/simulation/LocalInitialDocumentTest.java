@@ -38,7 +38,7 @@ class LocalInitialDocumentTest {
     }
 
     LocalInitialDocumentTest() {
-        SessionFixture.be_quiet();
+        SessionFixture.silenceLogs();
         lab.recordFrames();
         till = shops.device(SimulatedAuthority.permit(PHOTOS, "true", Shops.rule("a")), server);
         neighbour = shops.device(Permissions.ALL, server, till);

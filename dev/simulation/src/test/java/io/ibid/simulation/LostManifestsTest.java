@@ -19,7 +19,7 @@ class LostManifestsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void undelivered_work_is_hidden_until_its_delivery_only_if_the_spare_users_are_lost_too(boolean losesSpare) {
-        SessionFixture.be_quiet();
+        SessionFixture.silenceLogs();
         Shops shops = new Shops();
         Lab lab = shops.lab;
         SimulatedPeer till = lab.peer(false);

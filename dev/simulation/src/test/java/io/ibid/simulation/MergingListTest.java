@@ -53,8 +53,8 @@ class MergingListTest {
     private int inserts;
 
     @BeforeAll
-    static void be_quiet() {
-        SessionFixture.be_quiet();
+    static void silenceLogs() {
+        SessionFixture.silenceLogs();
     }
 
     static Stream<Arguments> runs() {

@@ -59,7 +59,7 @@ final class OracleLab {
      * @param queries for each peer, the subscriptions that the oracles believe it to have from the start
      */
     OracleLab(boolean isTree, List<List<SimulatedQuery>> queries) {
-        SessionFixture.be_quiet();
+        SessionFixture.silenceLogs();
         List<Integer> numbers = IntStream.range(0, queries.size()).boxed().toList();
         Population population = new Population(
                 Topology.CHAIN,

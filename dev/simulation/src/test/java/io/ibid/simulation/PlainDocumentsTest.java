@@ -34,8 +34,8 @@ class PlainDocumentsTest {
     private static final int CARS = 60;
 
     @BeforeAll
-    static void be_quiet() {
-        SessionFixture.be_quiet();
+    static void silenceLogs() {
+        SessionFixture.silenceLogs();
     }
 
     @ParameterizedTest

@@ -29,8 +29,8 @@ class RadioTest {
     private final Lab lab = radios.lab;
 
     @BeforeAll
-    static void be_quiet() {
-        SessionFixture.be_quiet();
+    static void silenceLogs() {
+        SessionFixture.silenceLogs();
     }
 
     @Test

@@ -45,8 +45,8 @@ class RestoredServerTest {
     private final Shop shop = new Shop();
 
     @BeforeAll
-    static void be_quiet() {
-        SessionFixture.be_quiet();
+    static void silenceLogs() {
+        SessionFixture.silenceLogs();
     }
 
     /** A till that subscribes to open orders, has order 1, and is connected to a server that was just backed up. */

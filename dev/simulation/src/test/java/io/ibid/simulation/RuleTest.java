@@ -26,7 +26,7 @@ class RuleTest {
     private static final int SEEDS = 100;
 
     @BeforeAll
-    static void be_quiet() {
+    static void silenceLogs() {
         ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
     }
 

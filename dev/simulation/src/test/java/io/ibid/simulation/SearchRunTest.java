@@ -17,8 +17,8 @@ class SearchRunTest {
     }
 
     @BeforeAll
-    static void be_quiet() {
-        SessionFixture.be_quiet();
+    static void silenceLogs() {
+        SessionFixture.silenceLogs();
     }
 
     @ParameterizedTest

@@ -57,8 +57,8 @@ class SelfGrantTest {
     private final SimulatedPeer bob = chat.bob;
 
     @BeforeAll
-    static void be_quiet() {
-        SessionFixture.be_quiet();
+    static void silenceLogs() {
+        SessionFixture.silenceLogs();
     }
 
     private static String set(String assignments) {

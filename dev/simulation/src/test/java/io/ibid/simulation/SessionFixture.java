@@ -16,7 +16,7 @@ class SessionFixture {
     Lab lab = new Lab();
 
     @BeforeAll
-    static void be_quiet() {
+    static void silenceLogs() {
         ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
     }
 

@@ -46,8 +46,8 @@ class SilentRollbackTest {
     private boolean isStalled;
 
     @BeforeAll
-    static void be_quiet() {
-        SessionFixture.be_quiet();
+    static void silenceLogs() {
+        SessionFixture.silenceLogs();
     }
 
     @BeforeEach

@@ -25,7 +25,7 @@ class SimulationRunTest {
 
     /** Disks fail often in these runs, and their log would fill pages. */
     @BeforeAll
-    static void be_quiet() {
+    static void silenceLogs() {
         ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
     }
 

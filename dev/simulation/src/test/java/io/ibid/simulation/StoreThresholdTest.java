@@ -74,8 +74,8 @@ class StoreThresholdTest {
 
     /** Simulated disks fail all the time, and their log would fill pages. */
     @BeforeAll
-    static void be_quiet() {
-        SessionFixture.be_quiet();
+    static void silenceLogs() {
+        SessionFixture.silenceLogs();
     }
 
     private static Tuning.Scope install(Tuning tuning) {

@@ -45,7 +45,7 @@ class StoredHiddenCopiesTest {
 
     @BeforeEach
     void load() throws IOException {
-        SessionFixture.be_quiet();
+        SessionFixture.silenceLogs();
         lab.run(120_000); // the time of the recording
         till.restore(recorded(key -> true), /* isNoticed= */ false);
         fixture.logIn(till, "b", Permissions.ALL);

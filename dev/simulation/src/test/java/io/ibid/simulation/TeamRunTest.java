@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class TeamRunTest {
     @BeforeAll
-    static void be_quiet() {
-        SimulationRunTest.be_quiet();
+    static void silenceLogs() {
+        SimulationRunTest.silenceLogs();
     }
 
     private static TeamRun run(long seed, Ablation ablation) {

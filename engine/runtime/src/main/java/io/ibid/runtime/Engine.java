@@ -104,7 +104,7 @@ public final class Engine {
         database.revocations().whenAdded(logins::forgetRevoked);
         logins.view().users().forEach(database::onSavedLogin);
         CoalescingTimer loginRestart = new CoalescingTimer(env.timers(), logins::restartAfterFullHeap);
-        database.readFailures().whenHeapWasFull(cause -> loginRestart.schedule(0));
+        database.taskRecovery().whenHeapWasFull(cause -> loginRestart.schedule(0));
         this.dialling = new Dialling(database, logins);
         this.mesh = new Mesh(database, loop);
         this.device = new Device(
@@ -264,7 +264,7 @@ public final class Engine {
      */
     public void onTaskFailed(Throwable cause) {
         database.assertOnLoop();
-        if (!database.readFailures().recoverFrom(cause)) {
+        if (!database.taskRecovery().recoverFrom(cause)) {
             LOG.error("A broken invariant stops the database {}", database.databaseId(), cause);
             database.writer().makeReadOnly(cause);
         }

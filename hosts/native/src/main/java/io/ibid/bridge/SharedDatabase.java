@@ -67,7 +67,7 @@ final class SharedDatabase {
         this.onClosed = onClosed;
         this.locks = opener.library().locks();
         queues.add(opener);
-        database.engine().database().readFailures().whenHeapWasFull(this::onTaskAborted);
+        database.engine().database().taskRecovery().whenHeapWasFull(this::onTaskAborted);
     }
 
     /** Returns the reply to {@code database.open}. */

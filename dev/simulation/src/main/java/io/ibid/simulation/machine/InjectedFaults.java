@@ -146,7 +146,7 @@ final class InjectedFaults implements Interceptor {
         if (Ablation.EARLYACK.isOn()) {
             return this::reportBeforeFsync;
         } else if (Ablation.TOKENAHEAD.isOn()) {
-            return inTwoCommits((head, unit) -> head.beside(unit.sidePuts()));
+            return inTwoCommits((head, unit) -> head.sidePutsOnly(unit.sidePuts()));
         } else if (Ablation.HALFUNIT.isOn()) {
             return inTwoCommits((head, unit) -> head.unit(part(unit, (position, entry) -> position % 2 == 1)));
         } else if (Ablation.SPLITLANE.isOn()) {

@@ -646,7 +646,7 @@ public final class SimulatedPeer {
             if (files() == null) {
                 task.run();
             } else {
-                database.readFailures().guard(task);
+                database.taskRecovery().guard(task);
                 FileDisk files = files();
                 if (files != null && !files.isOpen()) {
                     afterSalvage(this); // a salvage may fail before it has touched a file

@@ -93,7 +93,7 @@ class SalvageFaultsTest {
 
     /** Hundreds of salvages would fill pages of the log. */
     @BeforeAll
-    static void be_quiet() {
+    static void silenceLogs() {
         ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
     }
 

@@ -262,7 +262,7 @@ public final class Attachments implements SideChannel {
         collector.onAdded(id);
         fileChecks.trust(id);
         if (known != null && isServer) {
-            writer.submit(head -> head.beside(List.of(newGrace(id))), decided -> added(id, decided, done));
+            writer.submit(head -> head.sidePutsOnly(List.of(newGrace(id))), decided -> added(id, decided, done));
             return;
         }
         if (known != null && known.length() <= BlobTable.CONTENT_BYTES_MAX) {

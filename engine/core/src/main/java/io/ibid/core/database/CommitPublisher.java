@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  */
 sealed class CommitPublisher implements CommitPipeline.Publisher permits PrematurePublisher {
     private final Store store;
-    private final ReadFailures readFailures;
+    private final TaskRecovery taskRecovery;
     private final Consumer<Commit> sets;
     private final Consumer<Commit> observers;
     private final List<Consumer<Commit>> listeners = new ArrayList<>();
@@ -23,12 +23,12 @@ sealed class CommitPublisher implements CommitPipeline.Publisher permits Prematu
 
     CommitPublisher(
             Store store,
-            ReadFailures readFailures,
+            TaskRecovery taskRecovery,
             Consumer<Commit> sets,
             Consumer<Commit> observers,
             Consumer<Commit> sessions) {
         this.store = store;
-        this.readFailures = readFailures;
+        this.taskRecovery = taskRecovery;
         this.sets = sets;
         this.observers = observers;
         this.sessions = sessions;
@@ -48,9 +48,9 @@ sealed class CommitPublisher implements CommitPipeline.Publisher permits Prematu
         store.publish(commit);
         notifyListener(sets, commit);
         try {
-            readFailures.guard(observers, commit);
+            taskRecovery.guard(observers, commit);
         } catch (OutOfMemoryError full) {
-            readFailures.recoverFromFullHeap(full); // the observers load their results again
+            taskRecovery.recoverFromFullHeap(full); // the observers load their results again
         }
         for (int i = 0; i < listeners.size(); i++) { // an iterator would need memory
             notifyListener(listeners.get(i), commit);
@@ -63,10 +63,10 @@ sealed class CommitPublisher implements CommitPipeline.Publisher permits Prematu
     private void notifyListener(Consumer<Commit> listener, Commit commit) {
         while (true) {
             try {
-                readFailures.guard(listener, commit);
+                taskRecovery.guard(listener, commit);
                 return;
             } catch (OutOfMemoryError full) {
-                readFailures.recoverFromFullHeap(full);
+                taskRecovery.recoverFromFullHeap(full);
             }
         }
     }

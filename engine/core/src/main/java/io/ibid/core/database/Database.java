@@ -76,7 +76,7 @@ public final class Database {
     private final Revocations revocations;
     private final LoginChanges logins;
     private final OwnRights rights;
-    private final ReadFailures readFailures;
+    private final TaskRecovery taskRecovery;
     private final Trimming trimming;
     private final DamageWatch damageWatch;
     private final ManyWritersWatch manyWriters;
@@ -113,7 +113,7 @@ public final class Database {
                 () -> parameters.current().get(Catalogue.LIVE_QUERY_SYSTEM_COLLECTION_REFRESH_INTERVAL),
                 memory.of(MemoryUse.OBSERVERS));
         this.setWatcher = new SetWatcher(env.timers(), env.offload(), store::published);
-        this.readFailures = new ReadFailures(
+        this.taskRecovery = new TaskRecovery(
                 env.timers(),
                 failure -> sync().onStoreFailure(failure),
                 () -> {
@@ -125,9 +125,9 @@ public final class Database {
                 () -> attachments().resumeWork());
         Consumer<Commit> sessions = commit -> sync().onCommit(commit);
         this.publisher = PrematurePublisher.isEnabled()
-                ? new PrematurePublisher(store, readFailures, setWatcher::onCommit, liveQueries::onCommit, sessions)
-                : new CommitPublisher(store, readFailures, setWatcher::onCommit, liveQueries::onCommit, sessions);
-        this.writer = new WritePath(env, config, store, publisher, readFailures);
+                ? new PrematurePublisher(store, taskRecovery, setWatcher::onCommit, liveQueries::onCommit, sessions)
+                : new CommitPublisher(store, taskRecovery, setWatcher::onCommit, liveQueries::onCommit, sessions);
+        this.writer = new WritePath(env, config, store, publisher, taskRecovery);
         this.localState = new LocalState(store::published, writer);
         this.losses = new Losses(store::published, writer);
         store.register(losses);
@@ -285,8 +285,8 @@ public final class Database {
                         writer::hasSpace);
     }
 
-    public ReadFailures readFailures() {
-        return readFailures;
+    public TaskRecovery taskRecovery() {
+        return taskRecovery;
     }
 
     private void announceTopics() {

@@ -270,7 +270,7 @@ final class LoginChanges {
             boolean hasSynced = !database.sync().peers().all().isEmpty();
             submitWithSets(
                     rights, (head, sets) -> login.switchUser(head, hasSynced, next.lastCommitMax.get(), sets), () -> {
-                        database.readFailures().guard(database.sync().peers()::dropGoneDocuments);
+                        database.taskRecovery().guard(database.sync().peers()::dropGoneDocuments);
                         updateAdmission();
                         evictForbidden(rights, login);
                     });
@@ -403,7 +403,7 @@ final class LoginChanges {
             updateAdmission();
         }
         boolean hasNext = !queue.isEmpty(); // otherwise a pass that a callback queues starts itself
-        database.readFailures().guard(() -> report(finished));
+        database.taskRecovery().guard(() -> report(finished));
         if (hasNext) {
             startNext();
         }

@@ -26,13 +26,13 @@ final class PrematurePublisher extends CommitPublisher {
 
     PrematurePublisher(
             Store store,
-            ReadFailures readFailures,
+            TaskRecovery taskRecovery,
             Consumer<Commit> sets,
             Consumer<Commit> observers,
             Consumer<Commit> sessions) {
         super(
                 store,
-                readFailures,
+                taskRecovery,
                 sets,
                 OBSEARLY.isOn() ? commit -> {} : observers,
                 EARLYSEND.isOn() ? commit -> {} : sessions);

@@ -83,7 +83,7 @@ public final class WritePath implements Writer {
     private final TransactionWatch watch;
     private final CommitPipeline pipeline;
     private final Timers timers;
-    private final ReadFailures readFailures;
+    private final TaskRecovery taskRecovery;
     private final DiskQuota quota;
     private final DiskReserve reserve;
     private final ReadOnlyMode readOnly = new ReadOnlyMode();
@@ -114,8 +114,8 @@ public final class WritePath implements Writer {
             DatabaseConfig config,
             Store store,
             CommitPipeline.Publisher publisher,
-            ReadFailures readFailures) {
-        this.readFailures = readFailures;
+            TaskRecovery taskRecovery) {
+        this.taskRecovery = taskRecovery;
         this.store = store;
         this.storage = env.durable();
         this.offload = env.offload();
@@ -126,7 +126,7 @@ public final class WritePath implements Writer {
         this.lock = new WriteLock(env.clock());
         this.watch = new TransactionWatch(lock, env.clock(), env.timers(), config.parameters());
         this.pipeline = new CommitPipeline(
-                env.durable(), env.syncs(), publisher, readFailures::recoverFromFullHeap, failure -> {
+                env.durable(), env.syncs(), publisher, taskRecovery::recoverFromFullHeap, failure -> {
                     readOnly.enter(failure);
                     scheduleProbe();
                 });
@@ -260,7 +260,7 @@ public final class WritePath implements Writer {
 
     private void onRecovered(Decided decided) {
         if (!(decided instanceof Decided.Failed)) {
-            recoveryListeners.forEach(readFailures::guard);
+            recoveryListeners.forEach(taskRecovery::guard);
         }
     }
 
@@ -612,7 +612,7 @@ public final class WritePath implements Writer {
 
         @Override
         public void done(Decided decided) {
-            path.readFailures.guard(onDone, decided);
+            path.taskRecovery.guard(onDone, decided);
         }
     }
 }

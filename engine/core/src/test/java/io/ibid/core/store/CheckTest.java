@@ -81,7 +81,7 @@ class CheckTest {
         }
         store.write(store.store
                 .head()
-                .beside(List.of(
+                .sidePutsOnly(List.of(
                         SidePut.token(SENDER, new byte[] {1}),
                         new Acknowledgement(new byte[33], SENDER, true, 5, 6, 7, new byte[0]).put())));
         store.createIndex("by_a", true, "a");

@@ -264,12 +264,12 @@ class StoreTest {
         try (TestStore store = new TestStore(1)) {
             store.upsert("{\"_id\":\"x\"}");
             StoreId sender = new StoreId(4, 5);
-            Change change = store.store.head().beside(List.of(SidePut.token(sender, new byte[] {1, 2})));
+            Change change = store.store.head().sidePutsOnly(List.of(SidePut.token(sender, new byte[] {1, 2})));
             assertThat(store.store.write(change)).isNull();
             assertThat(store.store.head().commitId()).isEqualTo(1);
             assertThat(store.store.head().token(sender).ownCommit()).isEqualTo(1);
             assertThat(store.store.head().token(sender).bytes()).containsExactly(1, 2);
-            store.store.write(store.store.head().beside(List.of(SidePut.token(sender, null))));
+            store.store.write(store.store.head().sidePutsOnly(List.of(SidePut.token(sender, null))));
             assertThat(store.store.head().token(sender)).isNull();
         }
     }
@@ -279,7 +279,7 @@ class StoreTest {
         try (TestStore store = new TestStore(1)) {
             byte[] peer = TestStore.identity(5).devicePublicKey();
             Acknowledgement row = new Acknowledgement(peer, new StoreId(1, 2), true, 0, 77, 78, new byte[0]);
-            store.write(store.store.head().beside(List.of(row.put())));
+            store.write(store.store.head().sidePutsOnly(List.of(row.put())));
             store.upsert("{\"_id\":\"x\"}");
             try (Published published = store.store.published()) {
                 Acknowledgement read = published.acknowledgements().get(0);

@@ -42,7 +42,7 @@ class MeshLifeTest {
 
     /** Each peer logs a warning about the remote peers from which its scope withholds documents. */
     @BeforeEach
-    void be_quiet() {
+    void silenceLogs() {
         log.setLevel(Level.ERROR);
     }
 

@@ -179,7 +179,7 @@ final class UndeliveredBlobs {
                     List<SidePut> puts = new ArrayList<>(rows);
                     puts.addAll(audits);
                     puts.addAll(added);
-                    return added.isEmpty() ? head.beside(puts) : head.localState(puts);
+                    return added.isEmpty() ? head.sidePutsOnly(puts) : head.localState(puts);
                 },
                 done);
     }

@@ -482,7 +482,7 @@ public final class Fetches {
         writer.submitBlob(
                 head -> {
                     BlobTable.Head stored = inventory.table.head(id);
-                    return stored != null && stored.isWhole() ? Change.NOTHING : head.beside(puts);
+                    return stored != null && stored.isWhole() ? Change.NOTHING : head.sidePutsOnly(puts);
                 },
                 done);
     }

@@ -211,7 +211,7 @@ public final class Collector {
     /** Ends the period that {@link #collectLeftovers} has stored, because the application uses the blob again. */
     public void endStoredGrace(AttachmentId id) {
         if (!inventory.table.grace(id).equals(Grace.NONE)) {
-            writer.submit(head -> head.beside(List.of(Grace.NONE.put(id))), decided -> {
+            writer.submit(head -> head.sidePutsOnly(List.of(Grace.NONE.put(id))), decided -> {
                 if (decided instanceof Decided.Failed(Throwable cause)) {
                     warnOf(cause);
                 }
@@ -448,7 +448,7 @@ public final class Collector {
                 removals.add(Grace.erasure(newest, inventory.env.clock().wallMs()));
             }
             // Publishing the state closes the snapshot that still has the rows.
-            return erases ? head.localState(removals) : head.beside(removals);
+            return erases ? head.localState(removals) : head.sidePutsOnly(removals);
         }
 
         /** A partial download may have become complete since the search. It then stays until the next search. */

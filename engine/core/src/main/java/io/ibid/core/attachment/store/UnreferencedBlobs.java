@@ -199,7 +199,7 @@ public final class UnreferencedBlobs {
                         grace.withUnreferencedSince(isReferenced ? 0 : wallMs()).put(id));
             }
         }
-        return puts.isEmpty() ? Change.NOTHING : head.beside(puts);
+        return puts.isEmpty() ? Change.NOTHING : head.sidePutsOnly(puts);
     }
 
     private static void report(Erasure outcome) {

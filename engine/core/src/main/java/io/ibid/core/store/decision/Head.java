@@ -203,7 +203,7 @@ public final class Head {
     }
 
     /** Returns a change that consists only of side puts. */
-    public Change beside(List<SidePut> sidePuts) {
+    public Change sidePutsOnly(List<SidePut> sidePuts) {
         return new Change.Beside(lastTime(), sidePuts, NodeEffects.NONE);
     }
 
@@ -246,7 +246,7 @@ public final class Head {
     }
 
     private Change putRepairs(StoreId remote, List<DocumentKey> documents, byte @Nullable [] value) {
-        return beside(documents.stream()
+        return sidePutsOnly(documents.stream()
                 .map(key -> new SidePut(Keys.repair(remote, image().collection(key.collection()), key.id()), value))
                 .toList());
     }

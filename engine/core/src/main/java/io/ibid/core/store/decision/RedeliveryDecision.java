@@ -101,7 +101,7 @@ public final class RedeliveryDecision implements Decision {
         if (puts.isEmpty()) {
             return Change.NOTHING;
         }
-        return suspected > 0 || isAuditDue ? head.localState(puts) : head.beside(puts);
+        return suspected > 0 || isAuditDue ? head.localState(puts) : head.sidePutsOnly(puts);
     }
 
     /** The server's acknowledgement makes the copy a delivered one again, which this doubt must not send once more. */

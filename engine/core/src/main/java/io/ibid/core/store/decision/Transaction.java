@@ -858,7 +858,7 @@ public final class Transaction implements Target {
         if (!documents.iterator().hasNext()
                 && UndeliveredBlobTable.removedBy(sidePuts).isEmpty()
                 && sidePuts.stream().noneMatch(LossTable::isWrittenBy)) {
-            return sidePuts.isEmpty() ? Change.NOTHING : head.beside(sidePuts);
+            return sidePuts.isEmpty() ? Change.NOTHING : head.sidePutsOnly(sidePuts);
         }
         return commit(documents);
     }

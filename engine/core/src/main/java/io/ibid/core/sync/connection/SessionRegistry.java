@@ -495,7 +495,7 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
         } else if (!store.equals(known.storeId())) {
             List<SidePut> tokens = receivers.onStoreReplaced(store, known.storeId());
             if (!tokens.isEmpty()) {
-                host.writer().submit(head -> head.beside(tokens), ignored -> {});
+                host.writer().submit(head -> head.sidePutsOnly(tokens), ignored -> {});
             }
         }
     }

@@ -385,7 +385,7 @@ public final class PeerRegistry {
 
     private void write(List<SidePut> puts) {
         if (!puts.isEmpty()) {
-            writer.submit(head -> head.beside(puts), ignored -> {});
+            writer.submit(head -> head.sidePutsOnly(puts), ignored -> {});
         }
     }
 

@@ -106,7 +106,7 @@ final class IncomingSetAside {
         progress.setLastReport(report);
         // A unit that made no commit has not stored the number.
         List<SidePut> puts = List.of(reportPut(context.remote(), report));
-        context.host().writer().submit(head -> head.beside(puts), ignored -> {});
+        context.host().writer().submit(head -> head.sidePutsOnly(puts), ignored -> {});
 
         SortedMap<DocumentKey, SetAsideList.Entry> entries = new TreeMap<>();
         List<Message.Refusal> reported = new ArrayList<>();

@@ -288,7 +288,7 @@ final class StagingSaver {
                         head -> {
                             List<SidePut> rows = new ArrayList<>(further);
                             segments.forEach(segment -> rows.addAll(rowsOf(segment)));
-                            return head.beside(rows);
+                            return head.sidePutsOnly(rows);
                         },
                         decided -> {
                             if (decided instanceof Decided.Failed(Throwable cause)) {

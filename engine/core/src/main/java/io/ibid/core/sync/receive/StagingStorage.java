@@ -186,7 +186,7 @@ final class StagingStorage {
             timers.after(0, () -> {
                 List<SidePut> due = removals;
                 removals = new ArrayList<>();
-                writer.submit(head -> head.beside(due), decided -> {
+                writer.submit(head -> head.sidePutsOnly(due), decided -> {
                     if (decided instanceof Decided.Failed(Throwable cause) && StorageRetry.isDue(cause, 0)) {
                         timers.after(StorageRetry.DELAY_MS, () -> removeSaved(due));
                     }

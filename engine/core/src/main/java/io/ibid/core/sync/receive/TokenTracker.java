@@ -345,7 +345,7 @@ final class TokenTracker {
             HistoryUpdate history = context.historyUpdate(token);
             List<SidePut> puts = new ArrayList<>(history.puts());
             puts.add(SidePut.token(context.sender(), token.encode()));
-            context.submit(head -> head.beside(puts), 0, decided -> {
+            context.submit(head -> head.sidePutsOnly(puts), 0, decided -> {
                 if (!(decided instanceof Decided.Failed)) {
                     context.registry().history().onSaved(history);
                 }

@@ -260,7 +260,7 @@ final class UnitApplier {
                 return Change.NOTHING;
             }
             Proposal outcome = staged.decide(head);
-            return mustSaveToken && outcome.equals(Change.NOTHING) ? head.beside(staged.sidePuts()) : outcome;
+            return mustSaveToken && outcome.equals(Change.NOTHING) ? head.sidePutsOnly(staged.sidePuts()) : outcome;
         };
         writer.submit(staged, decision, decided -> {
             prebuilder.onDecided();

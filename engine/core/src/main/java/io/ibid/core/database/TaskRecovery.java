@@ -17,10 +17,10 @@ import org.slf4j.Logger;
  * sessions end, and the periodic work starts again after a pause. The same holds for a full heap, after which the
  * observers also load their results again. Loop only.
  */
-public final class ReadFailures {
+public final class TaskRecovery {
     private static final long RETRY_MS = 2_000;
 
-    private static final Logger LOG = Logs.of(ReadFailures.class);
+    private static final Logger LOG = Logs.of(TaskRecovery.class);
 
     private final Timers timers;
     private final Consumer<IbidException> endSessions;
@@ -30,7 +30,7 @@ public final class ReadFailures {
     private boolean isResumptionScheduled;
 
     /** @param resetState discards the state of sessions and observers, which may be half changed. Idempotent */
-    ReadFailures(Timers timers, Consumer<IbidException> endSessions, Runnable resetState, Runnable resumeWork) {
+    TaskRecovery(Timers timers, Consumer<IbidException> endSessions, Runnable resetState, Runnable resumeWork) {
         this.timers = timers;
         this.endSessions = endSessions;
         this.resetState = resetState;
