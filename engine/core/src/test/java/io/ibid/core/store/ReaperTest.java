@@ -157,7 +157,8 @@ class ReaperTest {
             author.upsert("{\"_id\":\"x\"}");
             author.upsert("{\"_id\":\"y\"}");
             TestUnit.pull(store, author);
-            store.write(store.store.head().sidePutsOnly(List.of(SidePut.token(author.store.storeId(), new byte[] {1}))));
+            store.write(
+                    store.store.head().sidePutsOnly(List.of(SidePut.token(author.store.storeId(), new byte[] {1}))));
             long first = store.evict("x");
             long second = store.evict("y");
             walk(store, rule(1), ALL, first);
