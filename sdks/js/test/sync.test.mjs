@@ -90,15 +90,10 @@ async function sharedDevice(t, server, name) {
       const between = ditto.auth.status.isAuthenticated;
       const login = await ditto.auth.login(ben, 'staff');
       const seen = await names();
+      const held = await rows('SELECT reason, user_id FROM system:undelivered');
       ditto.sync.start();
       await ditto.sync.whenSyncedToServer(await add(ben, 'own'));
-      return {
-        between,
-        login,
-        seen,
-        user: ditto.auth.status.userID,
-        held: await rows('SELECT reason, user_id FROM system:undelivered'),
-      };
+      return { between, login, seen, user: ditto.auth.status.userID, held };
     },
     [ann, ben],
   );
@@ -110,9 +105,9 @@ async function sharedDevice(t, server, name) {
     held: [{ reason: 'otherUser', user_id: ann }],
   });
   assert.equal(namesOf(await notesOnServer(server, ben)), 'own,secret');
+  assert.equal(namesOf(await notesOnServer(server, ann)), 'evicted,first,later,photo,unsent');
   await awaitNames(tab, 'own,secret');
   await tab.run((_, ann) => ditto.auth.login(ann, 'staff').then(delivered), ann);
-  assert.equal(namesOf(await notesOnServer(server, ann)), 'evicted,first,later,photo,unsent');
   await awaitNames(tab, 'evicted,first,later,photo,unsent');
 
   // Mistakes get errors, and missing transports a condition.

@@ -5,6 +5,7 @@ import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static io.ibid.simulation.Shops.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
@@ -263,6 +264,10 @@ class ChangeOfUserTest {
     @ParameterizedTest
     @ValueSource(strings = {"false", "true"})
     void the_server_reports_no_refusal_of_the_work_that_waits_for_its_author(String benReads) {
+        till.die(false);
+        till.capabilities = OptionalCapabilities.WITHOUT_PERMITS;
+        lab.start(till, List.of(server), ALL_PHOTOS);
+        lab.run(1_000);
         database().sync().stop();
         shops.put(till, "a/1", "of ann");
         shops.put(till, "a/2", "of ann");

@@ -4,6 +4,7 @@ import static io.ibid.simulation.AttachmentLab.ALL_PHOTOS;
 import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
@@ -60,6 +61,14 @@ class CustodyTest {
         lab.write(bob, t -> ids.forEach(id -> Lab.insert(t, PHOTOS, id, "text", "x".repeat(characters))));
         fixture.connect(bob, ann);
         fixture.runUntil(() -> Lab.knows(ann, PHOTOS, ids.getLast()), 600_000);
+    }
+
+    /** A permit would let the next user deliver the sales at once, as in {@link SharedTabletTest}. */
+    private void dropPermits() {
+        ann.die(/* isPowerCut= */ false);
+        ann.capabilities = OptionalCapabilities.WITHOUT_PERMITS;
+        fixture.start(ann);
+        lab.subscribe(ann, ALL_PHOTOS);
     }
 
     private void sellAndBreak(List<String> ids) {
@@ -135,7 +144,8 @@ class CustodyTest {
     }
 
     @Test
-    void sales_that_another_crew_may_not_send_wait_for_any_login_that_may() {
+    void without_permits_sales_that_another_crew_may_not_send_wait_for_any_login_that_may() {
+        dropPermits();
         sellAndBreak(sales(3));
         logIn("cat", OTHER_CREW);
         land();
@@ -164,6 +174,7 @@ class CustodyTest {
 
     @Test
     void an_acknowledgement_releases_nothing_that_the_login_has_withheld() {
+        dropPermits();
         sellAndBreak(sales(1));
         logIn("cat", SimulatedAuthority.permit(PHOTOS, "true", "false"));
         land();

@@ -5,6 +5,7 @@ import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static io.ibid.simulation.Shops.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
@@ -894,7 +895,7 @@ class UndeliveredWorkTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_former_users_work_is_hidden_blocks_nothing_and_arrives_at_her_next_login(boolean evicts) {
+    void without_permits_a_former_users_work_is_hidden_blocks_nothing_and_arrives_at_her_next_login(boolean evicts) {
         annIsOffline(Shops.of("a"));
         long ofAnn = put("a/2", "of ann");
         if (evicts) {
@@ -905,6 +906,7 @@ class UndeliveredWorkTest {
         assertThat(Lab.knows(till, PHOTOS, "a/2")).isFalse();
         long ofBen = put("b/1", "of ben");
         till.die(true);
+        till.capabilities = OptionalCapabilities.WITHOUT_PERMITS;
         lab.start(till, List.of(server), ALL_PHOTOS);
         lab.run(3_000);
 
@@ -1038,10 +1040,11 @@ class UndeliveredWorkTest {
         database().setLogin(Login.NONE);
         put("b/1", "of nobody");
 
-        logIn("ben", Shops.of("b"));
+        logInOffline("ben", Shops.of("b"));
+        assertThat(undelivered()).containsExactlyInAnyOrder("a/2 change hidden otherUser ann", "b/1 change visible waiting ben");
+        sync();
 
-        assertThat(text(server, "b/1")).isEqualTo("of nobody");
-        assertThat(undelivered()).containsExactly("a/2 change hidden otherUser ann");
+        assertThat(List.of(text(server, "a/2"), text(server, "b/1"))).containsExactly("of ann", "of nobody");
     }
 
     @Test

@@ -95,10 +95,11 @@ class ServerTest : Databases() {
 
         auth.login("ben:3600", DittoAuthenticationProvider.custom("staff"))
         nextUser.await()
-        till.sync.start()
-        till.sync.awaitSyncedToServer(till.store.insert("tea", "ben").commitId!!)
         val kept = till.sync.observeUndelivered().first { it.size == 1 }.single()
         assertThat(kept).isEqualTo(DittoUndelivered("ann", "soup".toDittoCbor(), "change", "otherUser", true, "ann", null, kept.bytes))
+        till.sync.start()
+        till.sync.awaitSyncedToServer(till.store.insert("tea", "ben").commitId!!)
+        till.sync.observeUndelivered().first { it.isEmpty() }
 
         auth.login("ann:3600", "staff")
         till.sync.awaitSyncedToServer(ofAnn)

@@ -1,5 +1,6 @@
 package io.ibid.simulation.oracle;
 
+import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.Neighbor;
 import io.ibid.core.store.image.SignedVersion;
@@ -256,7 +257,7 @@ public final class MeshOracle {
         Record record = state.record(key);
         return record != null
                 && !oracle.guarantees().user(peer.number()).rights().mayWrite(key)
-                && !SignedVersion.of(state.image(), record).isEmpty();
+                && (!SignedVersion.of(state.image(), record).isEmpty() || ChangeValue.of(state.image(), record).lastOwnCommit(record) == 0);
     }
 
     private boolean mayBeRefused(DocumentKey key) {

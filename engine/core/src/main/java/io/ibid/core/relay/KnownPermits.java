@@ -33,10 +33,14 @@ public final class KnownPermits {
     private static final String NAMESPACE = "permits";
     private static final int NAME_BYTES = 16;
 
+    /** For so long after its expiry, a permit may still tell a server whose work it refuses. */
+    private static final long KEPT_AFTER_EXPIRY_MS = 35 * 86_400_000L;
+
     /** A permit, and what this peer has found out about it. Compared by identity. */
     public final class KnownPermit {
         private final WritePermit permit;
         private final int bytes;
+        private boolean isStored;
 
         /** The {@link #revocationCount} at the last check, negated if the permit was revoked; 0 before the first. */
         private volatile int checkedAt;
@@ -70,6 +74,7 @@ public final class KnownPermits {
         }
     }
 
+    private final PeerKey self;
     private final LongSupplier wallMs;
 
     /** By {@link VersionSignature#signerId}. The lists are immutable, and end with the permit that has arrived last. */
@@ -78,8 +83,14 @@ public final class KnownPermits {
     /** In the order of their arrival. */
     private final Set<KnownPermit> all = new LinkedHashSet<>();
 
+    /** Those of this device's users, in the same order. */
+    private final Set<KnownPermit> own = new LinkedHashSet<>();
+
+    /** The stored permits that were too old to be loaded. The next write removes them. */
+    private final List<String> outdated = new ArrayList<>();
+
     private long bytes;
-    private volatile boolean hasStored;
+    private volatile boolean hasForeign;
     private volatile Revocation.Lookup revocations = (device, grant) -> null;
     private final AtomicInteger revocationCount = new AtomicInteger(1);
 
@@ -88,7 +99,8 @@ public final class KnownPermits {
 
     private Runnable onStored = () -> {};
 
-    public KnownPermits(LongSupplier wallMs) {
+    public KnownPermits(PeerKey self, LongSupplier wallMs) {
+        this.self = self;
         this.wallMs = wallMs;
     }
 
@@ -98,11 +110,20 @@ public final class KnownPermits {
      * @param listener called after each later one
      */
     public void storeIn(LocalState state, Runnable listener) {
-        state.list(NAMESPACE).values().stream()
-                .map(stored -> WritePermit.decode(((Value.Binary) stored).bytes()))
-                .sorted(Comparator.comparingLong(permit -> permit.login().issuedAtMs()))
-                .forEach(permit -> put(new KnownPermit(permit)));
-        hasStored = !all.isEmpty();
+        List<KnownPermit> stored = new ArrayList<>();
+        state.list(NAMESPACE).forEach((name, value) -> {
+            KnownPermit known = new KnownPermit(WritePermit.decode(((Value.Binary) value).bytes()));
+            if (known.permit.login().isExpiredAt(wallMs.getAsLong() - KEPT_AFTER_EXPIRY_MS)) {
+                outdated.add(name);
+            } else {
+                stored.add(known);
+            }
+        });
+        stored.sort(Comparator.comparingLong(known -> known.permit.login().issuedAtMs()));
+        for (KnownPermit known : stored) {
+            markStored(known);
+            put(known).forEach(dropped -> outdated.add(dropped.name()));
+        }
         storage = state;
         onStored = listener;
     }
@@ -121,8 +142,13 @@ public final class KnownPermits {
     }
 
     /** Returns whether this is a device that may hold other devices' signatures. In a mesh of writers, none does. */
-    boolean hasStored() {
-        return hasStored;
+    boolean hasForeign() {
+        return hasForeign;
+    }
+
+    /** Returns the permits of this device's present and former users. Loop only. */
+    Iterable<KnownPermit> ofOwnDevice() {
+        return own;
     }
 
     /** Returns the signer's permits from these authorities, valid or not. */
@@ -162,11 +188,19 @@ public final class KnownPermits {
         }
     }
 
+    /** Stores the permits of a login that ends, so that a later user can deliver its work. They open no session. */
+    public void keepOwn(List<WritePermit> leaving) {
+        for (KnownPermit known : own) {
+            if (!known.isStored && leaving.stream().anyMatch(permit -> replaces(known.permit, permit))) {
+                store(known, List.of());
+            }
+        }
+    }
+
     /** Adds a permit that is {@linkplain #isNew new}, and whose signature is verified. */
     public void add(WritePermit permit) {
         KnownPermit added = new KnownPermit(permit);
         store(added, put(added));
-        hasStored = storage != null;
         onStored.run();
     }
 
@@ -184,6 +218,9 @@ public final class KnownPermits {
         ofSigner.add(added);
         bySigner.put(signer, List.copyOf(ofSigner));
         all.add(added);
+        if (added.permit.device().equals(self)) {
+            own.add(added);
+        }
         bytes += added.bytes;
         dropped.forEach(this::remove);
         while (all.size() > 1 && SyncThreshold.KNOWN_PERMITS_BYTES.isExceededBy(bytes)) {
@@ -197,6 +234,7 @@ public final class KnownPermits {
         if (!all.remove(dropped)) {
             return;
         }
+        own.remove(dropped);
         bytes -= dropped.bytes;
         long signer = signerIdOf(dropped.permit);
         List<KnownPermit> rest = new ArrayList<>(bySigner.getOrDefault(signer, List.of()));
@@ -208,20 +246,30 @@ public final class KnownPermits {
         }
     }
 
+    private void markStored(KnownPermit known) {
+        known.isStored = true;
+        if (!known.permit.device().equals(self)) {
+            hasForeign = true;
+        }
+    }
+
     /** The write precedes that of any unit whose entries need the permit. */
     private void store(@Nullable KnownPermit added, List<KnownPermit> dropped) {
-        if (storage == null || (added == null && !hasStored)) {
+        dropped.stream().filter(known -> known.isStored).forEach(known -> outdated.add(known.name()));
+        if (storage == null || (added == null && outdated.isEmpty())) {
             return;
         }
         LocalState.Update update = new LocalState.Update();
-        dropped.forEach(known -> update.remove(NAMESPACE, known.name()));
+        outdated.forEach(name -> update.remove(NAMESPACE, name));
+        outdated.clear();
         if (added != null) {
+            markStored(added);
             update.put(NAMESPACE, added.name(), new Value.Binary(added.permit.encode()));
         }
         storage.update(update, failure -> {
             if (failure != null) {
                 log.warn(
-                        "Cannot store a colleague's permit, so a restart keeps that user's changes from being passed on until it arrives again: {}",
+                        "Cannot store a permit, so its user's changes may not be passed on after a restart: {}",
                         failure.getMessage());
             }
         });

@@ -1,5 +1,7 @@
 package io.ibid.core.relay;
 
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Rules;
 import io.ibid.core.crdt.Actor;
@@ -35,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *     the version.
  * <li>Any other peer sends the maximal signed versions. It sends its own version only if it has written to the
  *     document, so that the remote peer's refusal is listed.
+ * <li>What a former user of the device has written or received as a writer is signed under that user's permit.
  * <li>A neighbour gets nothing that it would refuse only because the credential cannot hold the right.
  * </ul>
  *
@@ -44,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param accepted the signatures that both peers exchange
  * @param authorities the certificate authorities of this peer's login
  * @param signer null on a device without a permit
+ * @param formerSigners null on a server
  */
 public record RelayPolicy(
         Permissions own,
@@ -54,7 +58,8 @@ public record RelayPolicy(
         AcceptedSigners accepted,
         List<PeerKey> authorities,
         VersionVerifier verifier,
-        @Nullable VersionSigner signer) {
+        @Nullable VersionSigner signer,
+        @Nullable FormerSigners formerSigners) {
 
     /** Whose signatures a session carries. */
     public enum AcceptedSigners {
@@ -110,7 +115,7 @@ public record RelayPolicy(
     }
 
     private boolean holdsDeviceSignatures() {
-        return accepted == AcceptedSigners.ALL && verifier.permits().hasStored();
+        return accepted == AcceptedSigners.ALL && verifier.permits().hasForeign();
     }
 
     /** Returns whether the remote peer needs a signature to pass the document on. */
@@ -166,15 +171,71 @@ public record RelayPolicy(
         if (isUnreadableByCredential(key)) {
             return new Offer(List.of(), sendsStored, null, false);
         }
-        Offer carried = offerSigned(record, all);
-        return new Offer(carried.signed, sendsStored, null, carried.hasLapsed);
+        VersionSigner former = formerReceiverOf(snapshot, record);
+        Offer carried = offerSigned(record, former == null ? all : List.of(new SignedVersion(former.sign(snapshot, record, order), null)));
+        return new Offer(carried.signed, sendsStored && former == null, null, carried.hasLapsed);
+    }
+
+    /** Returns the signer of a former user who has received the stored version from a neighbour, and so unsigned; else null. */
+    private @Nullable VersionSigner formerReceiverOf(Published snapshot, Record record) {
+        VersionSigner former = formerSigner(record.key(), null);
+        if (former == null || record.commit() > LoginTable.presentSince(snapshot.image())) {
+            return null;
+        }
+        ChangeValue entry = ChangeValue.of(snapshot.image(), record);
+        return entry.isReceived() && entry.lastOwnCommit(record) == 0 && entry.signed().isEmpty() ? former : null;
+    }
+
+    private @Nullable VersionSigner formerSigner(DocumentKey key, @Nullable String userId) {
+        return formerSigners == null || accepted != AcceptedSigners.ALL ? null : formerSigners.find(key, userId);
+    }
+
+    /**
+     * Returns the signed versions in which a hidden copy passes, although this peer may not write its document. They need
+     * not have all its events. Loop only.
+     *
+     * @param copy its user's last login must permit the write
+     */
+    public List<SignedVersion> signedVersionsOf(Published snapshot, HiddenCopies.Copy copy) {
+        Record record = copy.record();
+        if (!remoteIsServer && !covers(own.read(), record.key())) {
+            return List.of();
+        }
+        List<SignedVersion> stored = snapshot.retained().signedVersions(copy);
+        VersionSigner former = stored.isEmpty() ? formerSignerOf(snapshot, copy) : null;
+        return offerSigned(record, former == null ? stored : List.of(new SignedVersion(former.signCopy(snapshot, record), null))).signed;
+    }
+
+    private @Nullable VersionSigner formerSignerOf(Published snapshot, HiddenCopies.Copy copy) {
+        if (copy.isCarried()) {
+            return formerSigner(copy.record().key(), null);
+        }
+        LoginTable.User author = LoginTable.user(snapshot.image().snapshot(), copy.user());
+        return author == null ? null : formerSigner(copy.record().key(), author.id());
+    }
+
+    /**
+     * Returns the signature of a hidden copy that this peer sends as a writer, or null. It names the copy's own user or
+     * signer where that is possible, and otherwise the present user if the remote peer is a reader. Loop only.
+     */
+    public @Nullable VersionSignature signatureOf(Published snapshot, HiddenCopies.Copy copy) {
+        Record record = copy.record();
+        VersionSignature stored = currentSignature(record.key(), snapshot.retained().signedVersions(copy));
+        if (stored != null) {
+            return stored;
+        }
+        VersionSigner chosen = copy.isCarried() ? null : formerSignerOf(snapshot, copy);
+        if (chosen == null && !isServer && canSign() && remoteNeedsSignature(record.key())) {
+            chosen = signer;
+        }
+        return chosen == null ? null : chosen.signCopy(snapshot, record);
     }
 
     /**
      * Chooses the maximal ones among the signed versions that the remote peer accepts. A server also gets those whose
      * permits have lapsed, since only its refusal tells an operator of them.
      */
-    public Offer offerSigned(Record record, List<SignedVersion> all) {
+    private Offer offerSigned(Record record, List<SignedVersion> all) {
         List<SignedVersion> offered = maximal(record, usable(record.key(), all));
         VersionVector covered = SignedVersion.join(offered, record.vv());
         List<SignedVersion> lapsed = all.stream()
@@ -216,20 +277,27 @@ public record RelayPolicy(
     }
 
     /** Returns whether this peer passes on a version of the document that a valid permit backs. */
-    public boolean carriesPermitted(DocumentKey key, List<SignedVersion> all) {
-        return usable(key, all).stream().anyMatch(version -> version.signature().isOfDevice());
+    public boolean carriesPermitted(Published snapshot, Record record) {
+        return formerReceiverOf(snapshot, record) != null
+                || usable(record.key(), SignedVersion.of(snapshot.image(), record)).stream()
+                        .anyMatch(version -> version.signature().isOfDevice());
     }
 
     private @Nullable VersionSignature signatureOfStored(Published snapshot, Record record, VersionSigner.Order order) {
-        boolean isNeeded = remoteNeedsSignature(record.key());
-        if (!isServer) {
-            for (SignedVersion version : usable(record.key(), SignedVersion.of(snapshot.image(), record))) {
-                if (version.isCurrent() && (isNeeded || version.signature().isOfDevice())) {
-                    return version.signature();
-                }
+        VersionSignature stored = isServer ? null : currentSignature(record.key(), SignedVersion.of(snapshot.image(), record));
+        return stored == null && signer != null && canSign() && remoteNeedsSignature(record.key())
+                ? signer.sign(snapshot, record, order)
+                : stored;
+    }
+
+    /** Returns a signature of the whole version that is of use to the remote peer, or null. */
+    private @Nullable VersionSignature currentSignature(DocumentKey key, List<SignedVersion> all) {
+        for (SignedVersion version : usable(key, all)) {
+            if (version.isCurrent() && (version.signature().isOfDevice() || remoteNeedsSignature(key))) {
+                return version.signature();
             }
         }
-        return isNeeded && signer != null && canSign() ? signer.sign(snapshot, record, order) : null;
+        return null;
     }
 
     /**
@@ -249,6 +317,7 @@ public record RelayPolicy(
         return isForbidden(record.key())
                 && !isWrittenOnlyThroughServer(record.key())
                 && !coverAll(offerSigned(record, all).signed, record)
+                && formerReceiverOf(snapshot, record) == null
                 && !hasOwnChange(snapshot, record, all);
     }
 
@@ -260,7 +329,7 @@ public record RelayPolicy(
      * Returns whether the document may have a change of this store that no server has, and that no signed version
      * brings the remote peer. Returns true if that is unknown.
      */
-    public boolean hasOwnChange(Published snapshot, Record record, List<SignedVersion> all) {
+    private boolean hasOwnChange(Published snapshot, Record record, List<SignedVersion> all) {
         List<SignedVersion> counted = all.stream()
                 .filter(version -> rankOf(record.key(), version) > VersionVerifier.DEVICE_RANK
                         || (accepted == AcceptedSigners.ALL

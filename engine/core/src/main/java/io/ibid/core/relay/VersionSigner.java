@@ -114,6 +114,12 @@ public final class VersionSigner {
         return new VersionSignature(signed.batch.proof(signed.leaf), signed.removals);
     }
 
+    /** Signs a hidden copy, which no batch has. */
+    VersionSignature signCopy(Published snapshot, Record copy) {
+        Signed signed = signBatch(name.apply(snapshot), List.of(copy), Order.BY_COMMIT);
+        return new VersionSignature(signed.batch.proof(signed.leaf), signed.removals);
+    }
+
     /** Returns the record, and the unsigned ones among the next changes of its collection. */
     private List<Record> batchByCommit(Published snapshot, Record first, long size) {
         List<Record> batch = new ArrayList<>(List.of(first));

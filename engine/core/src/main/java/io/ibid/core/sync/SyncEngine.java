@@ -1,5 +1,7 @@
 package io.ibid.core.sync;
 
+import io.ibid.core.relay.FormerSigners;
+import io.ibid.core.env.Signatures;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
@@ -121,7 +123,7 @@ public final class SyncEngine {
                             config.peerKey(),
                             config.isServer(),
                             new VersionVerifier(
-                                    config.databaseId(), env.signatures(), new KnownPermits(env.clock()::wallMs))),
+                                    config.databaseId(), env.signatures(), new KnownPermits(config.peerKey(), env.clock()::wallMs))),
                     new Subscriptions(
                             routing, env.timers(), deliveries::expectRemotePeer, this::onSubscriptionsChanged),
                     routing,
@@ -263,7 +265,7 @@ public final class SyncEngine {
                     .forEach(session -> session.fail(FaultCode.STOPPING, "the session restarts with a new login"));
         }
         if (host.access().isDevice()) {
-            usePermits(login.permits(), isSameSigner);
+            usePermits(before, login, isSameSigner);
         }
         if (!isSameLogin && login.sets() != null) {
             receivers.onOtherSets();
@@ -275,17 +277,15 @@ public final class SyncEngine {
         }
     }
 
-    private void usePermits(List<WritePermit> own, boolean isSameSigner) {
+    private void usePermits(Login before, Login login, boolean isSameSigner) {
+        String databaseId = host.config().databaseId();
+        Signatures key = host.env().signatures();
+        List<WritePermit> own = login.permits();
         if (!isSameSigner) {
-            host.access()
-                    .setSigner(
-                            own.isEmpty()
-                                    ? null
-                                    : VersionSigner.ofDevice(
-                                            host.config().databaseId(),
-                                            own.getFirst(),
-                                            host.env().signatures()));
+            permits().keepOwn(before.permits());
+            host.access().setSigner(own.isEmpty() ? null : VersionSigner.ofDevice(databaseId, own.getFirst(), key));
         }
+        host.access().setFormerSigners(new FormerSigners(databaseId, key, permits(), login));
         own.forEach(permits()::addOwn);
         onPermitAdded();
     }

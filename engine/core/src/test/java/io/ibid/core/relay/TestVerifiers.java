@@ -19,6 +19,6 @@ public final class TestVerifiers {
                 throw new AssertionError("the test verifies nothing");
             }
         };
-        return new VersionVerifier("test", none, new KnownPermits(() -> 0));
+        return new VersionVerifier("test", none, new KnownPermits(PeerKey.of(new byte[PeerKey.LENGTH]), () -> 0));
     }
 }

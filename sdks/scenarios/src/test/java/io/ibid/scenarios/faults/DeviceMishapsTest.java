@@ -85,24 +85,20 @@ final class DeviceMishapsTest {
     }
 
     @Test
-    void the_work_of_a_user_is_hidden_from_the_next_one_and_arrives_when_she_returns() throws Exception {
+    void the_work_of_a_user_is_hidden_from_the_next_one_and_arrives_under_his_login() throws Exception {
         App till = start("till");
         till.logIn("ann");
         long ofAnn = till.insertPhoto("ann", "pie", photo);
         till.run("logout", Map.of());
         till.logIn("ben");
         assertThat(till.rows("SELECT * FROM ann")).isEmpty();
-        till.startSync("ben");
-        till.awaitSynced(till.insert("ben", Map.of("_id", "tea")));
         till.await(UNDELIVERED, changeAndContent("otherUser"));
-        assertThat(onServer("ben")).containsExactly("tea");
-        assertThat(onServer("ann")).isEmpty();
         till.close();
 
         till = start("till");
-        till.run("logout", Map.of());
-        till.logIn("ann");
-        till.startSync("ann");
+        till.startSync("ben");
+        till.awaitSynced(till.insert("ben", Map.of("_id", "tea")));
+        assertThat(onServer("ben")).containsExactly("tea");
         till.awaitSynced(ofAnn);
         till.await(UNDELIVERED, List.of());
         till.finish();

@@ -396,16 +396,17 @@ final class MemberDevicesTest {
     }
 
     @Test
-    void the_work_of_an_earlier_user_is_delivered_once_the_present_one_becomes_a_member() {
+    void the_work_of_an_earlier_user_is_delivered_under_that_users_present_sets() {
         device.sync.stop();
         rows(device, "UPDATE jobs SET note = 'done'");
+        rows(server, "DELETE FROM members WHERE true");
         rows(server, share("b", "ben"));
         logIn("ben");
         device.sync.start();
         awaitJobs(device, "b");
         assertThat(rows(device, "SELECT reason FROM system:undelivered")).containsExactly("{\"reason\":\"otherUser\"}");
 
-        rows(server, share("a", "ben"));
+        rows(server, share("a", "ann"));
         awaitNotes(1);
         assertThat(webhook.logins()).isEqualTo(2);
     }

@@ -488,6 +488,7 @@ final class RefusalsTest {
     @ValueSource(strings = {"_id == 2", "true"})
     void a_refused_photo_stays_with_its_change_after_another_user_has_synced(String readRule) throws IOException {
         workOffline();
+        logIn("ann", readRule, "_id == 2");
         logIn("ben", "_id == 2", "_id == 2");
         app.sync.start();
         write("UPDATE jobs SET done = true").join();

@@ -97,20 +97,39 @@ final class SharedTillTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void an_order_waits_hidden_for_its_author_and_holds_back_no_write_of_the_next_user(boolean cleansUp) {
+    void a_hidden_order_arrives_under_the_next_users_login(boolean cleansUp) {
         till.sync.stop();
         CompletableFuture<Void> ofAnn = order("north");
         till.getAuth().logout(cleansUp ? ditto -> rows(ditto, "EVICT FROM orders WHERE true") : null);
 
         logIn("ben", "south");
         assertThat(rows(till, "SELECT * FROM orders")).isEmpty();
+        assertThat(ofAnn).isNotDone();
+        assertThat(undelivered()).containsExactly("change,hidden,otherUser,ann");
+        assertThat(rows(till, "SELECT documents FROM system:unsynced_evictions"))
+                .containsExactly("{\"documents\":1}");
+
+        till.sync.start();
+        order("south").join();
+        ofAnn.join();
+
+        assertThat(rows(server, "SELECT * FROM orders")).hasSize(2);
+        assertThat(rows(till, "SELECT _id.shop AS shop FROM orders")).containsExactly("{\"shop\":\"south\"}");
+    }
+
+    @Test
+    void a_revoked_users_order_waits_for_her_and_holds_back_no_write_of_the_next_user() {
+        till.sync.stop();
+        CompletableFuture<Void> ofAnn = order("north");
+        till.getAuth().logout(null);
+        server.call("POST", "/api/v5/auth/revocations", "{'filter':'userID = :u','args':{'u':'ann'}}");
+
+        logIn("ben", "south");
         till.sync.start();
         order("south").join();
 
         assertThat(ofAnn).isNotDone();
         assertThat(undelivered()).containsExactly("change,hidden,otherUser,ann");
-        assertThat(rows(till, "SELECT documents FROM system:unsynced_evictions"))
-                .containsExactly("{\"documents\":1}");
         assertThat(rows(till, "SELECT message FROM system:sync_diagnosis WHERE cause = 'undelivered_work'"))
                 .singleElement()
                 .asString()
@@ -120,8 +139,7 @@ final class SharedTillTest {
         ofAnn.join();
 
         assertThat(rows(server, "SELECT * FROM orders")).hasSize(2);
-        assertThat(rows(till, "SELECT _id.shop AS shop FROM orders"))
-                .isEqualTo(cleansUp ? List.of() : List.of("{\"shop\":\"north\"}"));
+        assertThat(rows(till, "SELECT _id.shop AS shop FROM orders")).containsExactly("{\"shop\":\"north\"}");
     }
 
     private void remember(String secret) {

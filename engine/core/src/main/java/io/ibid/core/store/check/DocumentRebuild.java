@@ -1,5 +1,7 @@
 package io.ibid.core.store.check;
 
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.hidden.HiddenCopies.Size;
@@ -109,6 +111,15 @@ final class DocumentRebuild {
     }
 
     /** Rebuilds the entries of a retained copy: an evicted document with changes that no remote peer has yet. */
+    /** Damaged signatures are dropped. The copy stays, and waits for a login that may write it. */
+    private List<SignedVersion> signedVersionsOf(Record carried) {
+        try {
+            return new HiddenCopies(image).signedVersions(new HiddenCopies.Copy(HiddenKeys.CARRIED, carried));
+        } catch (IbidException damaged) {
+            return List.of();
+        }
+    }
+
     private void retained(byte[] key, byte[] value) {
         Owner owner = Owner.read(image, new ByteReader(key, HiddenKeys.documentOffset(key), key.length));
         Record copy = sound(owner, key, value, "dropped the unsynced changes of the evicted document");
@@ -118,7 +129,7 @@ final class DocumentRebuild {
             derived.put(
                     HiddenKeys.order(copy.commit(), owner.collection(), copy.id()),
                     HiddenKeys.holder(key) == HiddenKeys.CARRIED
-                            ? HiddenCopies.carriedSince(tables.nowMs())
+                            ? HiddenCopies.carriedSince(tables.nowMs(), signedVersionsOf(copy))
                             : new byte[0]);
             References.write(
                     derived,

@@ -1,5 +1,6 @@
 package io.ibid.core.store.hidden;
 
+import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
@@ -291,8 +292,25 @@ public final class HiddenCopies {
     }
 
     /** Returns the value of a carried copy's entry in the order of evictions. */
-    public static byte[] carriedSince(long wallMs) {
-        return new ByteWriter(10).zigzag(wallMs).toByteArray();
+    public static byte[] carriedSince(long wallMs, List<SignedVersion> signed) {
+        ByteWriter out = new ByteWriter(10).zigzag(wallMs);
+        SignedVersion.writeAll(out, signed);
+        return out.toByteArray();
+    }
+
+    /** Returns the signed versions that a carried copy has kept. Other copies have none. */
+    public List<SignedVersion> signedVersions(Copy copy) {
+        if (!copy.isCarried()) {
+            return List.of();
+        }
+        Record record = copy.record();
+        byte[] key = HiddenKeys.order(record.commit(), image.collection(record.key().collection()), record.id());
+        byte[] value = image.snapshot().get(key);
+        return value == null || value.length == 0 ? List.of() : Corruption.read(key, () -> {
+            ByteReader in = new ByteReader(value);
+            in.zigzag();
+            return SignedVersion.readAll(in);
+        });
     }
 
     /** Visits the documents whose copies were retained after this commit. */

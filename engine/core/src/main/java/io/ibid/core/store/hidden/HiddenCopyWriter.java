@@ -1,5 +1,7 @@
 package io.ibid.core.store.hidden;
 
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Delta;
@@ -78,18 +80,43 @@ public final class HiddenCopyWriter {
 
     /** Retains a copy for the present user. It replaces that user's previous copy, whose changes it must include. */
     public void retain(DocumentKey key, Encoded copy) {
-        retain(before.presentUser(), key, copy, new byte[0]);
+        retain(before.presentUser(), key, copy, stored -> new byte[0]);
     }
 
     /** Stores a carried copy. It replaces the previous one, whose changes it must include. */
     public void carry(DocumentKey key, Encoded copy, long wallMs) {
-        retain(HiddenKeys.CARRIED, key, copy, HiddenCopies.carriedSince(wallMs));
+        retain(HiddenKeys.CARRIED, key, copy, stored -> HiddenCopies.carriedSince(wallMs, signedVersionsOf(stored)));
     }
 
-    private void retain(int user, DocumentKey key, Encoded copy, byte[] orderValue) {
+    /**
+     * Returns the signed versions that a new carried copy inherits from the evicted document and from the previous copy. A
+     * reader can deliver only these.
+     */
+    private List<SignedVersion> signedVersionsOf(Record copy) {
+        List<SignedVersion> inherited = new ArrayList<>();
+        Record evicted = base.record(copy.key());
+        if (evicted != null) {
+            SignedVersion.of(base, evicted).forEach(version -> inherited.add(version.isCurrent() && evicted.vv().equals(copy.vv()) ? version : version.detachedFrom(evicted)));
+        }
+        Record earlier = before.carried(copy.key());
+        if (earlier != null) {
+            for (SignedVersion version : before.signedVersions(new Copy(HiddenKeys.CARRIED, earlier))) {
+                VersionVector vv = version.vv(earlier.vv());
+                if (inherited.stream().noneMatch(later -> vv.isAtMost(later.vv(copy.vv())))) {
+                    inherited.add(version.detachedFrom(earlier));
+                }
+            }
+        }
+        return inherited.stream()
+                .filter(version -> version.vv(copy.vv()).isAtMost(copy.vv()))
+                .limit(SyncThreshold.SIGNED_VERSIONS_PER_DOCUMENT.value())
+                .toList();
+    }
+
+    private void retain(int user, DocumentKey key, Encoded copy, Function<Record, byte[]> orderValue) {
         int collection = number(key);
         Record now = put(user, key, copy);
-        batch.put(HiddenKeys.order(commit, collection, key.id()), orderValue);
+        batch.put(HiddenKeys.order(commit, collection, key.id()), orderValue.apply(now));
         replace(key, List.of(user), new Copy(user, now));
         ReferenceTrust.retain(base, batch, now);
         Set<AttachmentId> known = HiddenCopies.references(before.copies(key));

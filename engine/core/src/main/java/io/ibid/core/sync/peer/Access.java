@@ -1,5 +1,6 @@
 package io.ibid.core.sync.peer;
 
+import io.ibid.core.relay.FormerSigners;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
@@ -44,6 +45,7 @@ public final class Access {
     private volatile Login login = Login.NONE;
     private volatile Permissions own = Permissions.ALL;
     private volatile @Nullable VersionSigner signer;
+    private volatile @Nullable FormerSigners formerSigners;
     private @Nullable OwnSets ownSets;
 
     /** @param isServer whether this peer is a server */
@@ -121,6 +123,10 @@ public final class Access {
         signer = next;
     }
 
+    public void setFormerSigners(FormerSigners next) {
+        formerSigners = next;
+    }
+
     /**
      * Returns whether this peer exchanges signed versions on a link. A regional server does not with its upstream,
      * which has another authority.
@@ -159,7 +165,8 @@ public final class Access {
                 signersAcceptedBy(remote),
                 login.authorities(),
                 verifier,
-                signer);
+                signer,
+                formerSigners);
     }
 
     private AcceptedSigners signersAcceptedBy(RemotePeer remote) {

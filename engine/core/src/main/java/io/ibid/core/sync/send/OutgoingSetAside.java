@@ -180,7 +180,8 @@ final class OutgoingSetAside {
             return false;
         }
         ChangeValue entry = ChangeValue.of(now.image(), record);
-        return !entry.signed().isEmpty() && entry.lastOwnCommit(record) <= progress.intactUpTo();
+        long ownCommit = entry.lastOwnCommit(record);
+        return entry.signed().isEmpty() ? entry.isReceived() && ownCommit == 0 : ownCommit <= progress.intactUpTo();
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.image.SignedVersion;
+import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.env.Backoff;
@@ -37,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * version, and otherwise states in NEED what it has. It is then sent the copy if it has an older version or subscribes
  * to it, and after the ACK a second digest.
  *
- * <p>A copy is sent only if both this peer's login and the last login of its author may write the document. Of any
- * other copy, a server is only asked whether it has the changes already: by a digest of this store's own events. A
+ * <p>A copy is sent only if the last login of its author may write the document, and either this peer's login may too, or
+ * the copy {@linkplain RelayPolicy#signedVersionsOf passes in signed versions}. Of any other copy, a server is only asked whether it has the changes already: by a digest of this store's own events. A
  * server that responds with NEED has admitted this peer's write, so only the author's login restricts the copy then.
  *
  * <p>A carried copy has usually reached the server on another path, so a server too gets its digest first, and no CUT waits
@@ -52,6 +55,8 @@ final class RetainedOffers {
 
     /** The least delay for each refused copy, which keeps the retries of many copies to a few bytes a second. */
     private static final long RETRY_MS_PER_DOCUMENT = 1_000;
+
+    private static final long RETRIED_BYTES_PER_MS = 1;
 
     private final SendContext context;
     private final Deliveries deliveries;
@@ -82,6 +87,10 @@ final class RetainedOffers {
     private final List<DocumentKey> postponed = new ArrayList<>();
 
     private long askedBytes;
+
+    /** The size of the signed versions that were sent since the last retry. A retry sends the refused ones whole again. */
+    private long signedBytes;
+
     private final CarriedBacklog carried = new CarriedBacklog();
 
     /** Earlier sessions have offered a neighbour the copies that were carried up to this commit. */
@@ -115,12 +124,17 @@ final class RetainedOffers {
     /**
      * @param copies the copies that were offered; a later eviction of the document replaces one
      * @param isOfOthers whether none of the copies belongs to the present user
+     * @param leavesOthers whether the document has further copies, which are offered once these are delivered
      */
-    private record Offer(Step step, List<Entry> copies, boolean isOfOthers) {
+    private record Offer(Step step, List<Entry> copies, boolean isOfOthers, boolean leavesOthers) {
         Offer {
             if (copies.isEmpty() || step == Step.START || step == Step.COPY_IF_SELECTED) {
                 throw new AssertionError("an offer of " + copies.size() + " copies cannot be sent as " + step);
             }
+        }
+
+        Offer leavingOthers() {
+            return new Offer(step, copies, isOfOthers, true);
         }
     }
 
@@ -221,6 +235,7 @@ final class RetainedOffers {
         private final HiddenCopies retained;
         private final OwnChanges own;
         private final Published snapshot;
+        private final RelayPolicy relay = context.access().relayPolicy(remote);
         private final Map<Integer, Permissions> authors = new TreeMap<>();
 
         Round(Published snapshot) {
@@ -235,28 +250,25 @@ final class RetainedOffers {
             List<Copy> permitted =
                     all.stream().filter(this::isPermittedByAuthor).toList();
             boolean mayWrite = context.access().mayWriteTo(remote, key);
-            if (wanted != Step.START) {
+            if (wanted == Step.START && (all.isEmpty() || isCarriedAndNotDue(all))) {
+                return;
+            }
+            if (!mayWrite && !remote.isServer()) {
+                sendSigned(key, wanted == Step.START ? Step.FIRST_DIGEST : wanted, permitted);
+            } else if (wanted != Step.START) {
                 send(key, wanted, permitted);
-            } else if (!all.isEmpty() && all.stream().allMatch(Copy::isCarried)) {
-                offerCarried(all.getFirst(), mayWrite);
             } else if (mayWrite && !permitted.isEmpty()) {
                 boolean isSentAtOnce = remote.isServer() && !permitted.stream().allMatch(Copy::isCarried);
                 send(key, isSentAtOnce ? Step.COPY_IF_SELECTED : Step.FIRST_DIGEST, permitted);
-            } else if (!all.isEmpty() && remote.isServer()) {
-                ask(key, all);
+            } else if (remote.isServer()) {
+                ask(key, all, permitted);
             }
         }
 
-        private void offerCarried(Copy copy, boolean mayWrite) {
-            DocumentKey key = copy.record().key();
-            if (remote.isServer() ? !carried.admit(copy.record()) : !lanes.selects(copy.record())) {
-                return;
-            }
-            if (mayWrite) {
-                send(key, Step.FIRST_DIGEST, List.of(copy));
-            } else if (remote.isServer()) {
-                ask(key, List.of(copy));
-            }
+        /** Returns whether there is only a carried copy, which must wait for a later unit or which a neighbour does not want. */
+        private boolean isCarriedAndNotDue(List<Copy> all) {
+            Record first = all.getFirst().record();
+            return all.stream().allMatch(Copy::isCarried) && !(remote.isServer() ? carried.admit(first) : lanes.selects(first));
         }
 
         private boolean isPresent(Copy copy) {
@@ -278,34 +290,67 @@ final class RetainedOffers {
         }
 
         /**
-         * Asks a server whether it has the changes of copies that may not be sent. A refusal names only the document,
-         * so the present user's copy is asked about alone.
+         * Sends a server the signed versions of copies that may not be sent as such, and asks it whether it has the changes of
+         * the others. A refusal names only the document, so the present user's copy is asked about alone.
          */
-        private void ask(DocumentKey key, List<Copy> all) {
+        private void ask(DocumentKey key, List<Copy> all, List<Copy> permitted) {
             List<Copy> present = all.stream().filter(this::isPresent).toList();
             if (!present.isEmpty()) {
+                permitted.forEach(copy -> writeSigned(copy, false));
                 send(key, Step.OWN_EVENTS_DIGEST, present);
             } else if (!SyncThreshold.SET_ASIDE_BYTES.isExceededBy(askedBytes + Refusals.listedBytes(key))) {
                 askedBytes += Refusals.listedBytes(key);
-                send(key, Step.OWN_EVENTS_DIGEST, all);
+                int signed = sendSigned(key, Step.COPY, permitted);
+                if (signed == 0) {
+                    send(key, Step.OWN_EVENTS_DIGEST, all);
+                } else if (signed < all.size()) {
+                    open.computeIfPresent(key, (same, offer) -> offer.leavingOthers());
+                }
             } else if (askedBytes > 0) {
                 postponed.add(key);
             }
         }
 
+        /** Offers the copies whose signed versions have all their events, and returns their number. */
+        private int sendSigned(DocumentKey key, Step step, List<Copy> copies) {
+            if (isUnselected(step, copies)) {
+                return 0;
+            }
+            Step sent = step == Step.COPY_IF_SELECTED ? Step.COPY : step;
+            List<Copy> written = new ArrayList<>();
+            for (Copy copy : copies) {
+                if (writeSigned(copy, sent != Step.COPY)) {
+                    written.add(copy);
+                }
+            }
+            onOffered(key, sent, written);
+            return written.size();
+        }
+
+        /** Returns whether the written versions have all events of the copy. A neighbour gets all of them or none. */
+        private boolean writeSigned(Copy copy, boolean isDigest) {
+            Record record = copy.record();
+            List<SignedVersion> versions = relay.signedVersionsOf(snapshot, copy);
+            boolean isWhole = record.vv().isAtMost(SignedVersion.join(versions, record.vv()));
+            if (!isWhole && !remote.isServer()) {
+                return false;
+            }
+            signedBytes += (long) versions.size() * record.sizeBytes();
+            return stream().writeSigned(record, versions, isDigest ? record.vv() : VersionVector.EMPTY) && isWhole;
+        }
+
+        private boolean isUnselected(Step step, List<Copy> copies) {
+            return step == Step.COPY_IF_SELECTED && copies.stream().map(Copy::record).noneMatch(lanes::selects);
+        }
+
         private void send(DocumentKey key, Step step, List<Copy> copies) {
-            if (copies.isEmpty()
-                    || (step == Step.COPY_IF_SELECTED
-                            && copies.stream().map(Copy::record).noneMatch(lanes::selects))) {
+            if (copies.isEmpty() || isUnselected(step, copies)) {
                 return;
             }
             Step sent = step == Step.COPY_IF_SELECTED ? Step.COPY : step;
             List<Copy> written = new ArrayList<>();
             for (Copy copy : copies) {
-                Record record = copy.record();
-                if (sent == Step.OWN_EVENTS_DIGEST
-                        ? stream().writeDigest(record, copy.isCarried() ? record.vv() : own.versionToDeliver(record))
-                        : stream().write(record, Known.NOTHING, sent != Step.COPY)) {
+                if (write(copy, sent)) {
                     written.add(copy);
                 } else if (isPresent(copy)) {
                     refused.put(key, offer(sent, List.of(copy)));
@@ -313,6 +358,19 @@ final class RetainedOffers {
                     lanes.live().enqueueRetry(key); // takes the document off the list again
                 }
             }
+            onOffered(key, sent, written);
+        }
+
+        private boolean write(Copy copy, Step step) {
+            Record record = copy.record();
+            return switch (step) {
+                case OWN_EVENTS_DIGEST -> stream().writeDigest(record, copy.isCarried() ? record.vv() : own.versionToDeliver(record));
+                case COPY -> stream().writeCopy(record, relay.signatureOf(snapshot, copy));
+                default -> stream().writeDigest(record, record.vv());
+            };
+        }
+
+        private void onOffered(DocumentKey key, Step sent, List<Copy> written) {
             if (!written.isEmpty()) {
                 open.put(key, offer(sent, written));
                 if (context.setAside().isListed(key) && snapshot.record(key) != null) {
@@ -326,7 +384,7 @@ final class RetainedOffers {
             return new Offer(
                     step,
                     copies.stream().map(Copy::entry).toList(),
-                    copies.stream().noneMatch(this::isPresent));
+                    copies.stream().noneMatch(this::isPresent), false);
         }
     }
 
@@ -405,7 +463,7 @@ final class RetainedOffers {
         long documents =
                 remote.isServer() && !retryTimer.isPending() ? toRetry().count() : 0;
         if (documents > 0) {
-            retryTimer.schedule(Math.max(backoff.nextDelayMs(), documents * RETRY_MS_PER_DOCUMENT));
+            retryTimer.schedule(Math.max(backoff.nextDelayMs(), Math.max(documents * RETRY_MS_PER_DOCUMENT, signedBytes / RETRIED_BYTES_PER_MS)));
         }
     }
 
@@ -418,7 +476,7 @@ final class RetainedOffers {
     }
 
     private void retry() {
-
+        signedBytes = 0;
         toRetry().forEach(key -> queued.putIfAbsent(key, Step.START));
         context.wake().run();
     }
@@ -434,6 +492,10 @@ final class RetainedOffers {
                 }
             } else if (offer.step != Step.COPY || remote.isServer()) {
                 confirmed.addAll(offer.copies);
+                if (offer.leavesOthers) {
+                    refused.put(key, offer);
+                    scheduleRetry();
+                }
             } else if (!open.containsKey(key)) {
                 // An open offer may carry a newer copy. A NEED for the newer copy must not be mistaken for a refusal of
                 // this one.

@@ -339,6 +339,11 @@ final class SendStream {
         return write(record, base, isDigest, UNSIGNED);
     }
 
+    /** Like {@link #write}, for a whole hidden copy. */
+    boolean writeCopy(Record copy, @Nullable VersionSignature signature) {
+        return write(copy, Known.NOTHING, false, encode(signature));
+    }
+
     /** Like {@link #write}, for a digest of some of the document's events. */
     boolean writeDigest(Record record, VersionVector events) {
         return writeDelta(record, Delta.digest(events), true, UNSIGNED);

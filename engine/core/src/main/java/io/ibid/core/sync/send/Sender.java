@@ -520,7 +520,7 @@ public final class Sender {
                     .filter(refusal -> refusal.reason() == SetAsideReason.PERMISSION)
                     .map(refusal -> now.record(refusal.key()))
                     .filter(record -> record != null
-                            && relay.carriesPermitted(record.key(), SignedVersion.of(now.image(), record)))
+                            && relay.carriesPermitted(now, record))
                     .map(Record::key)
                     .toList();
         }
