@@ -5,7 +5,6 @@ import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static io.ibid.simulation.Shops.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
@@ -17,6 +16,7 @@ import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.simulation.machine.PowerCutStorage.Fault;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;

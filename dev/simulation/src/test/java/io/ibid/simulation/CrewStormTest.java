@@ -6,7 +6,6 @@ import static io.ibid.simulation.CrewLab.database;
 import static io.ibid.simulation.CrewLab.order;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Stream;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Slots;
@@ -18,7 +17,6 @@ import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Path;
-import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -27,6 +25,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -91,7 +90,8 @@ class CrewStormTest {
         lab.run(30_000);
         assertThat(violations).isEmpty();
         assertThat(readers).allSatisfy(reader -> assertThat(cells(reader)).isEqualTo(cells(crew.server)));
-        assertThat(readers).allSatisfy(reader -> assertThat(Shops.notSynced(reader)).isEmpty());
+        assertThat(readers)
+                .allSatisfy(reader -> assertThat(Shops.notSynced(reader)).isEmpty());
         crew.assertIdle();
     }
 
@@ -101,7 +101,13 @@ class CrewStormTest {
         Stream.of(CrewLab.QUERIES).forEach(query -> lab.unsubscribe(forger, query));
         lab.run(100);
         Login login = database(forger).sync().access().login();
-        database(forger).setLogin(new Login(login.grant().withPermissions(Permissions.ALL), login.authorities(), null, null, login.permits()));
+        database(forger)
+                .setLogin(new Login(
+                        login.grant().withPermissions(Permissions.ALL),
+                        login.authorities(),
+                        null,
+                        null,
+                        login.permits()));
         lab.run(100);
         Stream.of(dials).forEach(victim -> link(forger, victim));
         return forger;
@@ -191,7 +197,9 @@ class CrewStormTest {
         try (Published state = database(peer).published()) {
             return IDS.stream()
                     .map(id -> state.record(order(id)))
-                    .map(record -> record == null ? new Slots() : record.document().slots().live())
+                    .map(record -> record == null
+                            ? new Slots()
+                            : record.document().slots().live())
                     .toList();
         }
     }

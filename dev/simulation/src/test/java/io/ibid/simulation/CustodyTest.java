@@ -4,7 +4,6 @@ import static io.ibid.simulation.AttachmentLab.ALL_PHOTOS;
 import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
@@ -16,6 +15,7 @@ import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;

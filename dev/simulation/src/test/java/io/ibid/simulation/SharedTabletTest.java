@@ -82,7 +82,8 @@ class SharedTabletTest {
             lab.write(reader, t -> Lab.evict(t, ORDERS, "shared/1"));
         }
         crew.connect(reader, server);
-        assertThat(List.of(Lab.field(server, ORDERS, "shared/1", "ann"), Lab.field(server, ORDERS, "shared/1", "bob"))).containsOnly("1");
+        assertThat(List.of(Lab.field(server, ORDERS, "shared/1", "ann"), Lab.field(server, ORDERS, "shared/1", "bob")))
+                .containsOnly("1");
     }
 
     @Test
@@ -116,7 +117,8 @@ class SharedTabletTest {
     void a_copy_stays_while_the_server_refuses_its_signer() {
         SimulatedPeer ann = tabletWithBobsOrder("ann");
         evict(ann, "bob/1");
-        assertThat(crew.shops.revoke(server, SimulatedAuthority.revoke("bob", crew.shops.wallMs()))).isNull();
+        assertThat(crew.shops.revoke(server, SimulatedAuthority.revoke("bob", crew.shops.wallMs())))
+                .isNull();
         crew.connect(ann, server);
         lab.run(200_000);
         assertThat(total(server, "bob/1")).isEqualTo("nothing");
@@ -144,7 +146,8 @@ class SharedTabletTest {
         crew.sell(tablet, "ann/1", 300);
         logIn(tablet, crew.grant(PURSER));
         assertDelivers(tablet, "ann/1", "300");
-        assertThat(crew.entries(tablet, server).getFirst().signature().signerId()).isEqualTo(VersionSignature.signerIdOf(tablet.peerKey(), "ann"));
+        assertThat(crew.entries(tablet, server).getFirst().signature().signerId())
+                .isEqualTo(VersionSignature.signerIdOf(tablet.peerKey(), "ann"));
     }
 
     @Test
@@ -181,6 +184,19 @@ class SharedTabletTest {
         logIn(tablet, crew.grant("ann"));
         assertThat(total(tablet, "bob/1")).isEqualTo("6000");
         assertDelivers(tablet, "bob/1", "6000");
+    }
+
+    @Test
+    void a_refused_version_stays_when_a_further_login_hides_it() {
+        SimulatedPeer tablet = tabletWithBobsOrder(PURSER);
+        logIn(tablet, crew.grant("ann"));
+        assertThat(crew.shops.revoke(server, SimulatedAuthority.revoke(PURSER, crew.shops.wallMs())))
+                .isNull();
+        // The tablet offers the order before it hears of the revocation.
+        crew.connect(tablet, server);
+        logInStranger(tablet);
+        assertThat(total(server, "bob/1")).isEqualTo("nothing");
+        assertThat(copies(tablet)).isOne();
     }
 
     @Test

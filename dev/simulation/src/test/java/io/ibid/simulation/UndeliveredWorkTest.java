@@ -5,7 +5,6 @@ import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static io.ibid.simulation.Shops.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
@@ -27,6 +26,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
@@ -1041,7 +1041,8 @@ class UndeliveredWorkTest {
         put("b/1", "of nobody");
 
         logInOffline("ben", Shops.of("b"));
-        assertThat(undelivered()).containsExactlyInAnyOrder("a/2 change hidden otherUser ann", "b/1 change visible waiting ben");
+        assertThat(undelivered())
+                .containsExactlyInAnyOrder("a/2 change hidden otherUser ann", "b/1 change visible waiting ben");
         sync();
 
         assertThat(List.of(text(server, "a/2"), text(server, "b/1"))).containsExactly("of ann", "of nobody");

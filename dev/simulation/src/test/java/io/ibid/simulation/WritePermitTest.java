@@ -20,6 +20,8 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.membership.PermissionsTemplate;
+import io.ibid.core.query.data.Modification;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.removal.LoginOnDevice;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.read.Published;
@@ -32,7 +34,9 @@ import io.ibid.core.threshold.Threshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.simulation.machine.SimulatedAuthority;
@@ -47,7 +51,7 @@ import org.junit.jupiter.api.Test;
 class WritePermitTest {
     private static final PermissionsTemplate ROSTER =
             PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse("""
-            {"sets": [{"name": "mine", "query": "SELECT sale FROM roster WHERE who = :user"}],
+            {"sets": [{"name": "mine", "query": "SELECT sale FROM roster WHERE who = :user AND ended IS MISSING"}],
              "read": {"everything": true},
              "write": {"queriesByCollection": {"orders": ["_id IN {{mine}}"], "roster": ["_id IN {{mine}}"]}}}"""));
 
@@ -471,6 +475,24 @@ class WritePermitTest {
         crew.connect(second, server);
         assertThat(Lab.field(server, "roster", "r2", "who")).isEqualTo("nothing");
         assertThat(database(server).losses().rows()).hasSize(1);
+    }
+
+    @Test
+    void a_self_grant_by_a_removal_is_undone_although_the_signed_form_has_purged_it() {
+        roster(server, "r1", "cat", "r2");
+        lab.write(server, t -> Lab.insert(t, "roster", "r2", "who", "bob", "sale", "r2", "ended", 1));
+        SimulatedPeer reader = crew.reader(server);
+        lab.subscribe(reader, "SELECT * FROM roster");
+        SimulatedPeer cat = rostered("cat", "['r2']", true);
+        SimulatedPeer bob = rostered("bob", "['r2']", true);
+        crew.connect(cat, reader);
+        crew.connect(bob, cat);
+        DocumentId row = DocumentId.of(Value.of("r2"));
+        lab.write(
+                bob, t -> t.update("roster", row, List.of(new Modification.Unset(Path.of("ended"))), Typing.FLEXIBLE));
+        lab.run(2_000);
+        assertThat(database(server).losses().rows()).hasSize(1);
+        assertThat(Lab.field(bob, "roster", "r2", "ended")).isEqualTo("1");
     }
 
     // ---- forged and replayed entries

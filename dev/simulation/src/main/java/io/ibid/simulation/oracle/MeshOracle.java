@@ -1,8 +1,8 @@
 package io.ibid.simulation.oracle;
 
-import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.Neighbor;
+import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.read.Published;
@@ -257,7 +257,8 @@ public final class MeshOracle {
         Record record = state.record(key);
         return record != null
                 && !oracle.guarantees().user(peer.number()).rights().mayWrite(key)
-                && (!SignedVersion.of(state.image(), record).isEmpty() || ChangeValue.of(state.image(), record).lastOwnCommit(record) == 0);
+                && (!SignedVersion.of(state.image(), record).isEmpty()
+                        || ChangeValue.of(state.image(), record).lastOwnCommit(record) == 0);
     }
 
     private boolean mayBeRefused(DocumentKey key) {

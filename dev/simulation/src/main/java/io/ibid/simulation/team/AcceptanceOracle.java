@@ -2,16 +2,20 @@ package io.ibid.simulation.team;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.simulation.machine.DecodedGrants;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,9 +23,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Checks M2: the server commits a device's change only if the sender's user may write the document in the state just
+ * Checks M2: the server commits a device's change only if the user of its sender or signer may write the document in the state just
  * before that commit. So of two admins who remove each other, only one succeeds. One thread.
  */
 final class AcceptanceOracle {
@@ -35,8 +40,19 @@ final class AcceptanceOracle {
     /** The device of one session, with the entries of each of its lanes. */
     private record Sender(StoreId store, Grant login, Map<Integer, List<Message.Entry>> lanes) {}
 
-    /** @param isSigned whether a server has signed the version, so that anyone may relay it */
-    private record Offer(StoreId sender, String user, long loginMs, VersionVector version, boolean isSigned) {}
+    /** The users by the id that their signatures name. */
+    private final Map<Long, String> signers = new HashMap<>();
+
+    /** The times of each user's logins. A server judges a signer by the one that it has recorded last. */
+    private final Map<String, Set<Long>> logins = new HashMap<>();
+
+    /** @param signature a server's lets anyone relay the version, and a device's stands for its user's right */
+    private record Offer(
+            StoreId sender,
+            String user,
+            long loginMs,
+            VersionVector version,
+            @Nullable VersionSignature signature) {}
 
     AcceptanceOracle(Checks checks) {
         this.checks = checks;
@@ -88,7 +104,22 @@ final class AcceptanceOracle {
                         login.userId(),
                         login.issuedAtMs(),
                         entry.delta().vv(),
-                        entry.signature() != null));
+                        entry.signature()));
+    }
+
+    void onIssued(PeerKey device, Grant login) {
+        signers.put(VersionSignature.signerIdOf(device, login.userId()), login.userId());
+        logins.computeIfAbsent(login.userId(), first -> new HashSet<>()).add(login.issuedAtMs());
+    }
+
+    private boolean isSignedByWriter(Offer offer, DocumentKey key, Published before) {
+        VersionSignature signature = offer.signature();
+        if (signature == null || !signature.isOfDevice()) {
+            return signature != null;
+        }
+        String user = Objects.requireNonNull(signers.get(signature.signerId()));
+        MembershipModel model = new MembershipModel(before, user);
+        return logins.getOrDefault(user, Set.of()).stream().anyMatch(loginMs -> model.mayWrite(key, loginMs));
     }
 
     void onCommit(Commit commit) {
@@ -107,9 +138,10 @@ final class AcceptanceOracle {
             if (offer.sender().equals(touch.origin())
                     && (before == null || !offer.version().isAtMost(before.vv()))) {
                 MembershipModel model = new MembershipModel(commit.before(), offer.user());
-                if (offer.isSigned() || model.mayWrite(key, offer.loginMs())) {
+                boolean isSigned = isSignedByWriter(offer, key, commit.before());
+                if (isSigned || model.mayWrite(key, offer.loginMs())) {
                     checks.count(
-                            offer.isSigned() || model.mayRead(key, ClockRange.ALWAYS)
+                            isSigned || model.mayRead(key, ClockRange.ALWAYS)
                                     ? "M2 changes"
                                     : "M2 changes of late members");
                     return;

@@ -172,6 +172,7 @@ final class TeamServer {
             Grant credential = grant(login.userId(), filled.permissions(), login.issuedAtMs());
             continuityOf(device).onIssued(credential);
             authors.onIssued(device.address(), login.userId());
+            acceptance.onIssued(device.peerKey(), login);
             authors.onClockRead(wallMs());
             return new IssuedLogin(
                     credential,

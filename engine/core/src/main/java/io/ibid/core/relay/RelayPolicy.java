@@ -1,7 +1,5 @@
 package io.ibid.core.relay;
 
-import io.ibid.core.store.image.LoginTable;
-import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Rules;
 import io.ibid.core.crdt.Actor;
@@ -9,9 +7,11 @@ import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -172,7 +172,8 @@ public record RelayPolicy(
             return new Offer(List.of(), sendsStored, null, false);
         }
         VersionSigner former = formerReceiverOf(snapshot, record);
-        Offer carried = offerSigned(record, former == null ? all : List.of(new SignedVersion(former.sign(snapshot, record, order), null)));
+        Offer carried = offerSigned(
+                record, former == null ? all : List.of(new SignedVersion(former.sign(snapshot, record, order), null)));
         return new Offer(carried.signed, sendsStored && former == null, null, carried.hasLapsed);
     }
 
@@ -183,7 +184,11 @@ public record RelayPolicy(
             return null;
         }
         ChangeValue entry = ChangeValue.of(snapshot.image(), record);
-        return entry.isReceived() && entry.lastOwnCommit(record) == 0 && entry.signed().isEmpty() ? former : null;
+        return entry.isReceived()
+                        && entry.lastOwnCommit(record) == 0
+                        && entry.signed().isEmpty()
+                ? former
+                : null;
     }
 
     private @Nullable VersionSigner formerSigner(DocumentKey key, @Nullable String userId) {
@@ -203,7 +208,10 @@ public record RelayPolicy(
         }
         List<SignedVersion> stored = snapshot.retained().signedVersions(copy);
         VersionSigner former = stored.isEmpty() ? formerSignerOf(snapshot, copy) : null;
-        return offerSigned(record, former == null ? stored : List.of(new SignedVersion(former.signCopy(snapshot, record), null))).signed;
+        return offerSigned(
+                        record,
+                        former == null ? stored : List.of(new SignedVersion(former.signCopy(snapshot, record), null)))
+                .signed;
     }
 
     private @Nullable VersionSigner formerSignerOf(Published snapshot, HiddenCopies.Copy copy) {
@@ -220,7 +228,8 @@ public record RelayPolicy(
      */
     public @Nullable VersionSignature signatureOf(Published snapshot, HiddenCopies.Copy copy) {
         Record record = copy.record();
-        VersionSignature stored = currentSignature(record.key(), snapshot.retained().signedVersions(copy));
+        VersionSignature stored =
+                currentSignature(record.key(), snapshot.retained().signedVersions(copy));
         if (stored != null) {
             return stored;
         }
@@ -284,7 +293,8 @@ public record RelayPolicy(
     }
 
     private @Nullable VersionSignature signatureOfStored(Published snapshot, Record record, VersionSigner.Order order) {
-        VersionSignature stored = isServer ? null : currentSignature(record.key(), SignedVersion.of(snapshot.image(), record));
+        VersionSignature stored =
+                isServer ? null : currentSignature(record.key(), SignedVersion.of(snapshot.image(), record));
         return stored == null && signer != null && canSign() && remoteNeedsSignature(record.key())
                 ? signer.sign(snapshot, record, order)
                 : stored;

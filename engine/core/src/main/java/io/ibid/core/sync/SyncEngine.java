@@ -1,7 +1,5 @@
 package io.ibid.core.sync;
 
-import io.ibid.core.relay.FormerSigners;
-import io.ibid.core.env.Signatures;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
@@ -12,12 +10,14 @@ import io.ibid.core.env.Env;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Signatures;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.mesh.MeshLinks;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.relay.FormerSigners;
 import io.ibid.core.relay.KnownPermits;
 import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.relay.VersionVerifier;
@@ -123,7 +123,9 @@ public final class SyncEngine {
                             config.peerKey(),
                             config.isServer(),
                             new VersionVerifier(
-                                    config.databaseId(), env.signatures(), new KnownPermits(config.peerKey(), env.clock()::wallMs))),
+                                    config.databaseId(),
+                                    env.signatures(),
+                                    new KnownPermits(config.peerKey(), env.clock()::wallMs))),
                     new Subscriptions(
                             routing, env.timers(), deliveries::expectRemotePeer, this::onSubscriptionsChanged),
                     routing,

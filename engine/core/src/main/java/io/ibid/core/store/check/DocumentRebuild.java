@@ -1,7 +1,6 @@
 package io.ibid.core.store.check;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.hidden.HiddenCopies.Size;
@@ -11,6 +10,7 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.IndexTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.HiddenKeys;
@@ -110,7 +110,6 @@ final class DocumentRebuild {
         Corruption.check(!entry.evicted(), key, "it is listed as evicted");
     }
 
-    /** Rebuilds the entries of a retained copy: an evicted document with changes that no remote peer has yet. */
     /** Damaged signatures are dropped. The copy stays, and waits for a login that may write it. */
     private List<SignedVersion> signedVersionsOf(Record carried) {
         try {
@@ -120,6 +119,7 @@ final class DocumentRebuild {
         }
     }
 
+    /** Rebuilds the entries of a retained copy: an evicted document with changes that no remote peer has yet. */
     private void retained(byte[] key, byte[] value) {
         Owner owner = Owner.read(image, new ByteReader(key, HiddenKeys.documentOffset(key), key.length));
         Record copy = sound(owner, key, value, "dropped the unsynced changes of the evicted document");

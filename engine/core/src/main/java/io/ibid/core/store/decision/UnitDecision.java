@@ -277,7 +277,9 @@ final class UnitDecision {
     }
 
     private boolean isIgnorableDeletion(IncomingUnit.Staged staged) {
-        return staged.delta().isTombstone() && staged.signature() == null && !unit.reception().isNewlyForbidden(staged.key());
+        return staged.delta().isTombstone()
+                && staged.signature() == null
+                && !unit.reception().isNewlyForbidden(staged.key());
     }
 
     /**

@@ -66,7 +66,10 @@ public final class Custody {
             return false;
         }
         // Sync sends a version that this store has written even without the right, and learns of its refusal.
-        return !delivery.isSettled(record, record.commit()) || (entry.isReceived() && !wasSent.test(key));
+        // The refusal of another device's version holds back no commit, so that version would count as settled.
+        return !delivery.isSettled(record, record.commit())
+                || delivery.refusal(record) != null
+                || (entry.isReceived() && !wasSent.test(key));
     }
 
     private static boolean isSignedByServer(ChangeValue entry) {

@@ -1,11 +1,11 @@
 package io.ibid.core.store.hidden;
 
-import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentKey;
@@ -304,13 +304,16 @@ public final class HiddenCopies {
             return List.of();
         }
         Record record = copy.record();
-        byte[] key = HiddenKeys.order(record.commit(), image.collection(record.key().collection()), record.id());
+        byte[] key =
+                HiddenKeys.order(record.commit(), image.collection(record.key().collection()), record.id());
         byte[] value = image.snapshot().get(key);
-        return value == null || value.length == 0 ? List.of() : Corruption.read(key, () -> {
-            ByteReader in = new ByteReader(value);
-            in.zigzag();
-            return SignedVersion.readAll(in);
-        });
+        return value == null || value.length == 0
+                ? List.of()
+                : Corruption.read(key, () -> {
+                    ByteReader in = new ByteReader(value);
+                    in.zigzag();
+                    return SignedVersion.readAll(in);
+                });
     }
 
     /** Visits the documents whose copies were retained after this commit. */

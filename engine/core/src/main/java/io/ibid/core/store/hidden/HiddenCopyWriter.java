@@ -1,7 +1,5 @@
 package io.ibid.core.store.hidden;
 
-import io.ibid.core.threshold.SyncThreshold;
-import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Delta;
@@ -17,6 +15,7 @@ import io.ibid.core.store.image.FormerIdentities;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.Corruption;
@@ -24,6 +23,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Encoded;
 import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -96,7 +96,11 @@ public final class HiddenCopyWriter {
         List<SignedVersion> inherited = new ArrayList<>();
         Record evicted = base.record(copy.key());
         if (evicted != null) {
-            SignedVersion.of(base, evicted).forEach(version -> inherited.add(version.isCurrent() && evicted.vv().equals(copy.vv()) ? version : version.detachedFrom(evicted)));
+            SignedVersion.of(base, evicted)
+                    .forEach(version -> inherited.add(
+                            version.isCurrent() && evicted.vv().equals(copy.vv())
+                                    ? version
+                                    : version.detachedFrom(evicted)));
         }
         Record earlier = before.carried(copy.key());
         if (earlier != null) {

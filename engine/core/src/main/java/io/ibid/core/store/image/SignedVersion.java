@@ -8,6 +8,7 @@ import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +22,11 @@ import org.jspecify.annotations.Nullable;
 public record SignedVersion(
         VersionSignature signature, @Nullable Delta copy) {
 
-    /** Stands in place of the length of a single version's signature, which is never empty. */
-    private static final int SEVERAL = 0;
+    /**
+     * Begins the proof of a mock signature that holds several versions. No real proof begins so, and release 0.6.0 ignores
+     * it as that of an unknown authority.
+     */
+    private static final byte[] SEVERAL = new byte[16];
 
     /** Returns the signed versions of a stored document. */
     public static List<SignedVersion> of(Image image, Record record) {
@@ -64,8 +68,9 @@ public record SignedVersion(
         if (versions.size() == 1) {
             versions.getFirst().write(out);
         } else if (!versions.isEmpty()) {
-            out.u8(SEVERAL);
-            versions.forEach(version -> out.blob(version.write(new ByteWriter()).toByteArray()));
+            ByteWriter all = new ByteWriter().bytes(SEVERAL);
+            versions.forEach(version -> all.blob(version.write(new ByteWriter()).toByteArray()));
+            new SignedVersion(new VersionSignature(all.toByteArray(), null), null).write(out);
         }
     }
 
@@ -74,13 +79,15 @@ public record SignedVersion(
         if (in.remaining() == 0) {
             return List.of();
         }
-        if (in.peek() != SEVERAL) {
-            return List.of(read(in));
+        SignedVersion first = read(in);
+        byte[] proof = first.signature.proof();
+        if (proof.length < SEVERAL.length || !Arrays.equals(proof, 0, SEVERAL.length, SEVERAL, 0, SEVERAL.length)) {
+            return List.of(first);
         }
         List<SignedVersion> versions = new ArrayList<>();
-        in.skip(1);
-        while (in.remaining() > 0) {
-            versions.add(read(new ByteReader(in.blob())));
+        ByteReader all = new ByteReader(proof).skip(SEVERAL.length);
+        while (all.remaining() > 0) {
+            versions.add(read(new ByteReader(all.blob())));
         }
         return versions;
     }

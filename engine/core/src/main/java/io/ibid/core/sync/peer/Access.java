@@ -1,11 +1,11 @@
 package io.ibid.core.sync.peer;
 
-import io.ibid.core.relay.FormerSigners;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.Criterion;
 import io.ibid.core.query.PredicateIndex;
+import io.ibid.core.relay.FormerSigners;
 import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.relay.RelayPolicy.AcceptedSigners;
 import io.ibid.core.relay.VersionSigner;

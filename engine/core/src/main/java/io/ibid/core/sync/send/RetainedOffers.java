@@ -1,18 +1,17 @@
 package io.ibid.core.sync.send;
 
-import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.store.image.SignedVersion;
-import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.auth.Permissions;
-import io.ibid.core.crdt.Known;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Backoff;
 import io.ibid.core.env.CoalescingTimer;
+import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.decision.OwnChanges;
 import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.hidden.HiddenCopies.Copy;
 import io.ibid.core.store.hidden.HiddenCopies.Entry;
 import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -268,7 +267,8 @@ final class RetainedOffers {
         /** Returns whether there is only a carried copy, which must wait for a later unit or which a neighbour does not want. */
         private boolean isCarriedAndNotDue(List<Copy> all) {
             Record first = all.getFirst().record();
-            return all.stream().allMatch(Copy::isCarried) && !(remote.isServer() ? carried.admit(first) : lanes.selects(first));
+            return all.stream().allMatch(Copy::isCarried)
+                    && !(remote.isServer() ? carried.admit(first) : lanes.selects(first));
         }
 
         private boolean isPresent(Copy copy) {
@@ -340,7 +340,8 @@ final class RetainedOffers {
         }
 
         private boolean isUnselected(Step step, List<Copy> copies) {
-            return step == Step.COPY_IF_SELECTED && copies.stream().map(Copy::record).noneMatch(lanes::selects);
+            return step == Step.COPY_IF_SELECTED
+                    && copies.stream().map(Copy::record).noneMatch(lanes::selects);
         }
 
         private void send(DocumentKey key, Step step, List<Copy> copies) {
@@ -364,7 +365,8 @@ final class RetainedOffers {
         private boolean write(Copy copy, Step step) {
             Record record = copy.record();
             return switch (step) {
-                case OWN_EVENTS_DIGEST -> stream().writeDigest(record, copy.isCarried() ? record.vv() : own.versionToDeliver(record));
+                case OWN_EVENTS_DIGEST ->
+                    stream().writeDigest(record, copy.isCarried() ? record.vv() : own.versionToDeliver(record));
                 case COPY -> stream().writeCopy(record, relay.signatureOf(snapshot, copy));
                 default -> stream().writeDigest(record, record.vv());
             };
@@ -384,7 +386,8 @@ final class RetainedOffers {
             return new Offer(
                     step,
                     copies.stream().map(Copy::entry).toList(),
-                    copies.stream().noneMatch(this::isPresent), false);
+                    copies.stream().noneMatch(this::isPresent),
+                    false);
         }
     }
 
@@ -463,7 +466,9 @@ final class RetainedOffers {
         long documents =
                 remote.isServer() && !retryTimer.isPending() ? toRetry().count() : 0;
         if (documents > 0) {
-            retryTimer.schedule(Math.max(backoff.nextDelayMs(), Math.max(documents * RETRY_MS_PER_DOCUMENT, signedBytes / RETRIED_BYTES_PER_MS)));
+            retryTimer.schedule(Math.max(
+                    backoff.nextDelayMs(),
+                    Math.max(documents * RETRY_MS_PER_DOCUMENT, signedBytes / RETRIED_BYTES_PER_MS)));
         }
     }
 

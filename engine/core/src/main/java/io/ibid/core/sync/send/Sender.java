@@ -11,7 +11,6 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.image.ChangeEntry;
-import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -519,8 +518,7 @@ public final class Sender {
             return refused.documents().stream()
                     .filter(refusal -> refusal.reason() == SetAsideReason.PERMISSION)
                     .map(refusal -> now.record(refusal.key()))
-                    .filter(record -> record != null
-                            && relay.carriesPermitted(now, record))
+                    .filter(record -> record != null && relay.carriesPermitted(now, record))
                     .map(Record::key)
                     .toList();
         }
