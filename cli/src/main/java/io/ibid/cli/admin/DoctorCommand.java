@@ -186,7 +186,7 @@ public final class DoctorCommand implements Callable<Integer> {
         return backups.get("archiveLagMs") instanceof Value.Int ? " Last verified: never." : "";
     }
 
-    private static String span(long milliseconds) {
+    static String span(long milliseconds) {
         long hours = Duration.ofMillis(milliseconds).toHours();
         return hours < 2 ? Count.duration(milliseconds) : Count.of(hours, "hour");
     }

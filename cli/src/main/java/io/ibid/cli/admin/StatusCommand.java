@@ -85,6 +85,9 @@ public final class StatusCommand implements Callable<Integer> {
                     .put("degradations", array(rowsIfKnown(client, "sync_degradations")))
                     .put("undelivered", array(undelivered(client)))
                     .put("unsyncedEvictions", array(rowsIfKnown(client, "unsynced_evictions")));
+            if (client.hasSystemCollection("undelivered_by_device")) {
+                status.put("undeliveredByDevice", array(client.rows("SELECT * FROM system:undelivered_by_device")));
+            }
             if (client.hasSystemCollection("missing_attachments")) {
                 String count = "SELECT " + UNDECLARED + "COUNT(*) AS contents FROM system:missing_attachments";
                 status.put("missingAttachments", field(client.rows(count).getFirst(), "contents"));
@@ -173,6 +176,9 @@ public final class StatusCommand implements Callable<Integer> {
         print(out, "subscription", structs(status.get("subscriptions")), StatusCommand::subscriptionTable);
         printDegradations(out, structs(status.get("degradations")));
         printUndelivered(out, structs(status.get("undelivered")));
+        if (status.get("undeliveredByDevice") instanceof Value.Array work) {
+            printWorkOfDevices(out, structs(work));
+        }
         printUnsyncedEvictions(out, structs(status.get("unsyncedEvictions")));
         if (status.get("missingAttachments") instanceof Value.Int(long missing) && missing > 0) {
             out.println(Count.of(missing, "attachment") + " whose content is not here (system:missing_attachments)");
@@ -250,6 +256,28 @@ public final class StatusCommand implements Callable<Integer> {
             out.println(Undelivered.BLOB_TOO_BIG
                     + ": the server is a cluster without an object store. Restart its servers with --object-store.");
         }
+        out.println();
+    }
+
+    private static void printWorkOfDevices(PrintWriter out, List<Value.Struct> rows) {
+        if (rows.isEmpty()) {
+            return;
+        }
+        out.println("Work that devices have not delivered (system:undelivered_by_device)");
+        Table table = new Table(List.of("device", "user", "reason", "count", "oldest", "reported"));
+        for (Value.Struct row : rows) {
+            Value user = row.get("user_id") instanceof Value.Text id ? id : Value.MISSING;
+            table.add(List.of(
+                    row.get("device_name") instanceof Value.Text name ? name : row.get("peer"),
+                    row.get("carried").equals(Value.TRUE) ? Value.of("(other devices)") : user,
+                    row.get("reason"),
+                    row.get("count"),
+                    row.get("age_seconds") instanceof Value.Int(long seconds)
+                            ? Value.of(DoctorCommand.span(seconds * 1_000))
+                            : Value.MISSING,
+                    row.get("reported_at")));
+        }
+        table.print(out, Console.columns());
         out.println();
     }
 

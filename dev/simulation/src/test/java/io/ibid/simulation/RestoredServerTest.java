@@ -17,6 +17,7 @@ import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.progress.PeerProgress;
+import io.ibid.core.sync.status.CommitOutcomes;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
@@ -346,6 +347,30 @@ class RestoredServerTest {
     }
 
     // ---- without a copy
+
+    @Test
+    void the_wait_for_a_commit_that_the_server_has_lost_fails() {
+        shop.finish("in the backup");
+        long kept = Lab.head(shop.till);
+        shop.evict("in the backup");
+        shop.backUp();
+        shop.finish("2");
+        long lost = Lab.head(shop.till);
+        shop.evict("2");
+        shop.disconnect();
+        shop.lab.run(50 * HOUR_MS);
+        shop.restoreAndConnect();
+        shop.finish("3");
+
+        assertListed("2");
+        CommitOutcomes outcomes = database(shop.till).sync().status().outcomes();
+        assertThat(outcomes.of(lost, null))
+                .isInstanceOfSatisfying(
+                        CommitOutcomes.Outcome.Failed.class,
+                        failed -> assertThat(failed.message()).contains("a restored server has lost", "system:losses"));
+        assertThat(List.of(outcomes.of(kept, null), outcomes.of(Lab.head(shop.till), null)))
+                .containsOnly(new CommitOutcomes.Outcome.Arrived());
+    }
 
     @Test
     void after_the_period_both_list_exactly_what_is_missing_and_only_once() {

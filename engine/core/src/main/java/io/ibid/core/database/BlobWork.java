@@ -1,6 +1,7 @@
 package io.ibid.core.database;
 
 import io.ibid.core.attachment.Attachments;
+import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.UndeliveredSource;
 import io.ibid.core.store.hidden.HiddenCopies;
@@ -55,6 +56,7 @@ final class BlobWork implements UndeliveredSource {
                 reason(now, entry),
                 entry.author().isEmpty() ? null : entry.author(),
                 head == null ? 0 : head.length(),
+                HybridClock.milliseconds(entry.version().newest().hlc()),
                 /* isCarried= */ false);
     }
 

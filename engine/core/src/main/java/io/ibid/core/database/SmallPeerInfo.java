@@ -1,6 +1,7 @@
 package io.ibid.core.database;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.Backoff;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
@@ -17,11 +18,14 @@ import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.progress.PeerProgress;
+import io.ibid.core.sync.status.UndeliveredGroup;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Nesting;
 import io.ibid.core.value.Value;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,6 +46,7 @@ public final class SmallPeerInfo {
 
     static final String UPDATED_AT = "last_updated_at";
     private static final long GATHER_MS = 1_000;
+    private static final long RECHECK_MS_MAX = 300_000;
 
     /** Each figure's name in the document, and its name in {@code system:system_info}. */
     private static final String[][] DISK_USAGE = {
@@ -67,6 +72,13 @@ public final class SmallPeerInfo {
     private @Nullable Reported reported;
     private final CoalescingTimer next;
 
+    // Listing the undelivered work may scan many documents. So it is repeated with backoff, and only while there is
+    // some.
+    private final CoalescingTimer recheck;
+    private final Backoff recheckBackoff = new Backoff(GATHER_MS, RECHECK_MS_MAX);
+    private List<UndeliveredGroup> reportedWork = List.of();
+    private int refusedDocuments;
+
     /** The values whose change causes a write at once. */
     private record Reported(PeerDescription description, String metadata) {}
 
@@ -75,7 +87,9 @@ public final class SmallPeerInfo {
         this.presence = presence;
         this.env = env;
         this.next = new CoalescingTimer(env.timers(), this::write);
+        this.recheck = new CoalescingTimer(env.timers(), this::writeIfWorkChanged);
         presence.whenChanged(this::update);
+        database.sync().status().whenRefreshed(this::onStatusRefreshed);
     }
 
     /** Returns the subscription to this device's document. Preparing it would slow down the opening of a database. */
@@ -110,10 +124,55 @@ public final class SmallPeerInfo {
         if (!Objects.equals(now, reported)) {
             reported = now;
             next.cancel();
+            recheck.cancel();
+            recheckBackoff.reset();
             if (now != null) {
                 next.schedule(GATHER_MS);
             }
         }
+    }
+
+    private void onStatusRefreshed() {
+        if (reported == null) {
+            return;
+        }
+        int refused = database.sync().peers().all().stream()
+                .filter(PeerProgress::isServer)
+                .mapToInt(server -> server.setAside().outgoing().documents().size())
+                .sum();
+        if (refused != refusedDocuments) {
+            refusedDocuments = refused;
+            if (recheckBackoff.delayMs() > GATHER_MS) {
+                recheck.cancel();
+                recheckBackoff.reset();
+            }
+            recheck.schedule(GATHER_MS);
+        }
+    }
+
+    private void writeIfWorkChanged() {
+        recheckBackoff.increase();
+        List<UndeliveredGroup> work = new ArrayList<>();
+        env.offload().run(() -> work.addAll(undeliveredWork()), failure -> {
+            if (failure != null) {
+                failed(failure);
+            } else if (work.equals(reportedWork)) {
+                scheduleRecheck();
+            } else {
+                write();
+            }
+        });
+    }
+
+    private void scheduleRecheck() {
+        if (reported != null && !reportedWork.isEmpty()) {
+            recheck.schedule(recheckBackoff.delayMs());
+        }
+    }
+
+    /** Thread-safe. */
+    private List<UndeliveredGroup> undeliveredWork() {
+        return UndeliveredGroup.of(database.sync().status().undeliveredWork());
     }
 
     private void write() {
@@ -124,8 +183,20 @@ public final class SmallPeerInfo {
             List<Connection> connections = presence.graph().connections();
             Grant grant = database.sync().access().login().grant();
             Value.Struct[] document = new Value.Struct[1];
-            env.offload().run(() -> document[0] = document(now, connections, grant), failure -> {
+            List<UndeliveredGroup> work = new ArrayList<>();
+            Runnable build = () -> {
+                work.addAll(undeliveredWork());
+                document[0] = document(now, connections, grant)
+                        .with(
+                                UndeliveredGroup.FIELD,
+                                new Value.Array(work.stream()
+                                        .<Value>map(UndeliveredGroup::toValue)
+                                        .toList()));
+            };
+            env.offload().run(build, failure -> {
                 if (failure == null) {
+                    reportedWork = work;
+                    scheduleRecheck();
                     write(document[0]);
                 } else {
                     failed(failure);

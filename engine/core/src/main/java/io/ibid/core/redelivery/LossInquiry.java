@@ -13,6 +13,8 @@ import io.ibid.core.store.hidden.DeliveredEviction;
 import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.image.LostCommits;
+import io.ibid.core.store.image.LostCommits.LostRange;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
@@ -22,9 +24,11 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -226,6 +230,13 @@ final class LossInquiry {
     private static Change endDoubts(Head head, List<Delivered> page, List<Loss> losses) {
         HiddenCopies evictions = new HiddenCopies(head.newest().image());
         List<SidePut> puts = new ArrayList<>(head.lossPuts(losses));
+        List<LostRange> ranges = losses.stream()
+                .flatMap(loss -> Stream.ofNullable(evictions.delivered(Objects.requireNonNull(loss.document()))))
+                .map(lost -> new LostRange(LostCommits.Reason.ROLLED_BACK, 0, lost.commit(), lost.key()))
+                .toList();
+        if (!ranges.isEmpty()) {
+            puts.add(LostCommits.addition(head.newest().image().snapshot(), ranges));
+        }
         page.forEach(document -> puts.add(evictions.putDoubt(document.key(), null)));
         return head.localState(puts);
     }

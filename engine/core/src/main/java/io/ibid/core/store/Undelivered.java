@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason {@link #WAITING}, {@link #OTHER_USER}, {@link #BLOB_TOO_BIG}, {@link #BLOB_DAMAGED}, or the label
  *     of a remote peer's refusal
  * @param userId the login of its author; null if there was none, or if the work is carried
+ * @param writtenAtMs the wall time of its last change, by the clock of its author
  * @param isCarried whether the work is an evicted document with changes of other devices
  */
 public record Undelivered(
@@ -22,6 +23,7 @@ public record Undelivered(
         String reason,
         @Nullable String userId,
         long bytes,
+        long writtenAtMs,
         boolean isCarried) {
     /** No known obstacle keeps the work from being delivered. */
     public static final String WAITING = "waiting";

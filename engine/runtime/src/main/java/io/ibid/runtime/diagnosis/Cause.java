@@ -89,6 +89,8 @@ public enum Cause {
             "Put the tenant into the id, such as _id.shop, and index that field. Compare it with = or IN in the read rules, or in every subscription to the collection."),
     UNDELIVERED_WORK(
             "Its author must be logged in and have the permission to write it. Otherwise give it up with DELETE FROM system:undelivered."),
+    STRANDED_WORK(
+            "Let its author log in on that device, with the permission to write it. Do not reset the device, which may have the only copy."),
     CONNECTOR_HALTED("Run ibid connectors show for the cause, and then ibid connectors resync."),
     CONNECTOR_FAILING("Run ibid connectors show for the cause."),
     CONNECTOR_BEHIND("Look for locks and large transactions in PostgreSQL."),

@@ -40,7 +40,7 @@ public final class SyncDiagnosis implements SystemCollection {
     private final RefusedSubscriptions refusedSubscriptions;
     private final boolean isServer;
     private final Map<Cause, String> remedies;
-    private volatile Supplier<List<Finding>> serverCheck = List::of;
+    private volatile List<Supplier<List<Finding>>> serverChecks = List.of();
     private volatile Function<SyncFacts, List<Finding>> cellCheck = any -> List.of();
 
     /** @param remedies replace those that do not apply to this platform */
@@ -57,9 +57,9 @@ public final class SyncDiagnosis implements SystemCollection {
         this.remedies = remedies;
     }
 
-    /** Sets the source of the findings that only the HTTP server knows, such as those on its users' permissions. */
-    public void setServerCheck(Supplier<List<Finding>> check) {
-        serverCheck = check;
+    /** Adds a source of findings that only a server knows, such as those on its users' permissions. */
+    public synchronized void addServerCheck(Supplier<List<Finding>> check) {
+        serverChecks = Stream.concat(serverChecks.stream(), Stream.of(check)).toList();
     }
 
     /** Sets the source of a server's {@linkplain UpstreamReport#findings findings as a cell}. */
@@ -108,7 +108,7 @@ public final class SyncDiagnosis implements SystemCollection {
         List<Finding> findings = new ArrayList<>(refusedSubscriptions.findings());
         try {
             findings.addAll(syncFindings());
-            findings.addAll(serverCheck.get());
+            serverChecks.forEach(check -> findings.addAll(check.get()));
             findings.addAll(LossCheck.findings(database));
         } catch (IbidException failure) {
             // The damage that stops a check is itself the finding.

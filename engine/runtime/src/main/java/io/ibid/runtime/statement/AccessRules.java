@@ -133,6 +133,7 @@ public final class AccessRules {
         sharedSystem(READ_ALL, "transports_info");
         system(READ_ALL, "active_requests", "request_history", "shared_statements", "metrics", "upstream");
         system(READ_ALL, "authors", "losses", "missing_attachments", "undelivered", "unsynced_evictions");
+        system(READ_ALL, "undelivered_by_device");
         system(DIAGNOSTICS, "logs", "support_bundles");
         sharedSystem(ADMIN, "revocations");
     }

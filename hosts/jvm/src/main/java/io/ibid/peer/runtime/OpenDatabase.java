@@ -51,6 +51,7 @@ import io.ibid.peer.runtime.thread.SecureRandomness;
 import io.ibid.peer.runtime.thread.SystemClock;
 import io.ibid.peer.transport.Transport;
 import io.ibid.runtime.Engine;
+import io.ibid.runtime.diagnosis.DeviceWorkCollection;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.runtime.observer.Observer;
 import io.ibid.runtime.remote.ReachablePeers;
@@ -170,6 +171,9 @@ public final class OpenDatabase implements AutoCloseable {
             if (options.server()) {
                 StoredSettings.load(options.databaseId(), database.parameters(), database.localState());
                 database.parametersChanged();
+                DeviceWorkCollection deviceWork = new DeviceWorkCollection(database);
+                database.store().register(deviceWork);
+                engine.diagnosis().addServerCheck(deviceWork::findings);
             } else {
                 threads.timers().followPowerProfile(() -> parameters().isInBackground());
             }

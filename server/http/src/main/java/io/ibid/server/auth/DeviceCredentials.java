@@ -118,7 +118,7 @@ public final class DeviceCredentials {
                     new PermissionsDiagnosis(database, known, memberships, hold, token -> whyEnded(token) == null);
             database.engine()
                     .diagnosis()
-                    .setServerCheck(() -> Stream.concat(
+                    .addServerCheck(() -> Stream.concat(
                                     configuration.failures().findings().stream(), permissions.findings().stream())
                             .toList());
             revokeOutdatedDevelopmentLogins();

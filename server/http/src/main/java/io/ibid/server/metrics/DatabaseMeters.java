@@ -56,6 +56,10 @@ final class DatabaseMeters implements AutoCloseable {
     private final Counter acceptedLogins;
     private final Counter rejectedLogins;
     private final Counter failedLogins;
+
+    /** Null on a peer. */
+    private final @Nullable StuckWorkMeters stuckWork;
+
     private volatile DatabaseStatistics statistics;
     private volatile @Nullable DiskSample disk;
     private boolean isClosed;
@@ -68,6 +72,7 @@ final class DatabaseMeters implements AutoCloseable {
         this.acceptedLogins = logins("accepted");
         this.rejectedLogins = logins("rejected");
         this.failedLogins = logins("failed");
+        this.stuckWork = database.options().server() ? new StuckWorkMeters(registry, database, tags) : null;
         addStore();
         addSync();
         addDisk();
@@ -170,10 +175,18 @@ final class DatabaseMeters implements AutoCloseable {
         try {
             statistics = database.statistics();
             sampleDisk();
+            refreshStuckWork();
         } catch (IbidException e) {
             if (!database.isClosed()) { // else it is being dropped, and its meters are about to go
                 LOG.warn("Cannot measure the database {}: {}", database.databaseId(), e.getMessage());
             }
+        }
+    }
+
+    /** A refresh registers meters, which must not outlive the database. */
+    private synchronized void refreshStuckWork() {
+        if (stuckWork != null && !isClosed) {
+            stuckWork.refresh();
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commits whose undelivered work the app has given up, or damage has destroyed. Acknowledgements pass such commits,
+ * The commits whose undelivered work the app has given up, or damage or a server's rollback has destroyed. Acknowledgements pass such commits,
  * so only this record keeps a wait for them from completing. It is one value of the local state. Stateless.
  */
 public final class LostCommits {
@@ -21,6 +21,8 @@ public final class LostCommits {
     public enum Reason {
         GIVEN_UP,
         DAMAGED,
+        /** A server has lost the work after its acknowledgement, and the device has no copy. */
+        ROLLED_BACK,
         /** The range joins older ones, and so includes the intact commits between them. */
         FORGOTTEN
     }

@@ -7,7 +7,9 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.decision.OwnChanges;
 import io.ibid.core.store.hidden.Suspension;
+import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.LossTable;
 import io.ibid.core.store.image.LostCommits;
 import io.ibid.core.store.image.LostCommits.LostRange;
@@ -84,7 +86,8 @@ public final class CommitOutcomes {
 
     private @Nullable String loss(Published now, long commit) {
         if (lostRanges == null) {
-            lostRanges = LostCommits.of(now.image().snapshot());
+            lostRanges = new ArrayList<>(LostCommits.of(now.image().snapshot()));
+            lostRanges.addAll(lostByEarlierUsers(now));
         }
         for (LostRange range : lostRanges.reversed()) {
             DocumentKey document = range.document();
@@ -98,10 +101,30 @@ public final class CommitOutcomes {
             } else if (range.contains(commit)
                     && document != null
                     && host.recentChanges().history().mayHaveChanged(document, commit)) {
-                return "the app has given up its undelivered work on " + name(document);
+                return range.reason() == LostCommits.Reason.ROLLED_BACK
+                        ? "a restored server has lost the work on " + name(document) + ". See system:losses"
+                        : "the app has given up its undelivered work on " + name(document);
             }
         }
         return null;
+    }
+
+    /** Returns the listed work that a server has lost, and that this device stores but its present login may not send. */
+    private static List<LostRange> lostByEarlierUsers(Published now) {
+        List<LostRange> ranges = new ArrayList<>();
+        for (Value.Struct row : LossTable.rows(now.image().snapshot())) {
+            if (row.get("reason").equals(Value.of(Loss.SERVER_ROLLBACK))
+                    && row.get("collection") instanceof Value.Text(String collection)) {
+                DocumentKey key = new DocumentKey(collection, DocumentId.of(row.get("document_id")));
+                Record stored = now.record(key);
+                long commit =
+                        stored == null ? 0 : ChangeValue.of(now.image(), stored).lastOwnCommit(stored);
+                if (commit > 0 && !LoginTable.presentPermissions(now.image()).mayWrite(collection, key.id())) {
+                    ranges.add(new LostRange(LostCommits.Reason.ROLLED_BACK, 0, commit, key));
+                }
+            }
+        }
+        return ranges;
     }
 
     private static String describeDamage(Published now) {

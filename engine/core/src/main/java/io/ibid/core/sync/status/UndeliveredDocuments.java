@@ -1,5 +1,6 @@
 package io.ibid.core.sync.status;
 
+import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.UndeliveredSource;
 import io.ibid.core.store.decision.OwnChanges;
@@ -68,6 +69,7 @@ final class UndeliveredDocuments implements UndeliveredSource {
                     Objects.requireNonNullElse(reason, Undelivered.WAITING),
                     userIds.get(user),
                     record.sizeBytes(),
+                    HybridClock.milliseconds(record.vv().maxHlc()),
                     isCarried));
         }
 
