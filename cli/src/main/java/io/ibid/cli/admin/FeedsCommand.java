@@ -76,6 +76,9 @@ public final class FeedsCommand extends ResourceCommand {
     @Option(names = "--backfill", description = "Also send the documents that exist already.")
     private boolean backfill;
 
+    @Option(names = "--no-authors", description = "Leave out who made each change and when, as Ditto's events do.")
+    private boolean omitsAuthors;
+
     @Option(
             names = "--retention",
             paramLabel = "SIZE",
@@ -100,9 +103,10 @@ public final class FeedsCommand extends ResourceCommand {
 
     @Override
     void checkOptions() {
-        if (action != Action.CREATE && (collection != null || condition != null || backfill || retention != null)) {
+        if (action != Action.CREATE
+                && (collection != null || condition != null || backfill || omitsAuthors || retention != null)) {
             throw CommandFailure.usage(
-                    "--collection, --where, --backfill and --retention can only be used with feeds create");
+                    "--collection, --where, --backfill, --no-authors and --retention can only be used with feeds create");
         }
         if (action == Action.CREATE ? !sink.namesDestination() : action == Action.UPDATE && sink.isEmpty()) {
             throw CommandFailure.usage("name the feed's sink, with --webhook URL or --topic TOPIC");
@@ -192,7 +196,8 @@ public final class FeedsCommand extends ResourceCommand {
                 .put("backfill", Value.of(backfill))
                 .put("retentionBytes", retentionBytes == null ? Value.NULL : Value.of((long) retentionBytes))
                 .put("sink", sink.request())
-                .build();
+                .build()
+                .with("authors", omitsAuthors ? Value.FALSE : Value.MISSING);
     }
 
     /** Prints the result. A generated secret is the only output on stdout, so that a script can capture it. */

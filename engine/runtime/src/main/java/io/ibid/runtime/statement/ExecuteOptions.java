@@ -1,6 +1,7 @@
 package io.ibid.runtime.statement;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.change.Issuer;
 import io.ibid.core.store.read.Published;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param share the statement's share of the resources that other clients use too
  * @param guard sees the state on which the statement is about to run, and rejects the statement by throwing. For a
  *     write, that is the newest state under the write lock
+ * @param issuer the party that feeds name as the author of its writes
  */
 public record ExecuteOptions(
         @Nullable Boolean strict,
@@ -25,7 +27,8 @@ public record ExecuteOptions(
         Caller caller,
         Permissions permissions,
         ResourceShare share,
-        Consumer<Published> guard) {
+        Consumer<Published> guard,
+        Issuer issuer) {
 
     /** Follows the system parameters in everything. */
     public static final ExecuteOptions STANDARD = new ExecuteOptions(null, 0, () -> false, Caller.SDK);
@@ -35,7 +38,7 @@ public record ExecuteOptions(
 
     /** Creates options with all permissions. */
     public ExecuteOptions(@Nullable Boolean strict, long timeoutMs, BooleanSupplier cancelled, Caller caller) {
-        this(strict, timeoutMs, cancelled, caller, Permissions.ALL, ResourceShare.ALL, newest -> {});
+        this(strict, timeoutMs, cancelled, caller, Permissions.ALL, ResourceShare.ALL, newest -> {}, Issuer.NONE);
     }
 
     /** Creates options that cannot be cancelled. */
@@ -44,6 +47,6 @@ public record ExecuteOptions(
     }
 
     public ExecuteOptions withPermissions(Permissions permissions) {
-        return new ExecuteOptions(strict, timeoutMs, cancelled, caller, permissions, share, guard);
+        return new ExecuteOptions(strict, timeoutMs, cancelled, caller, permissions, share, guard, issuer);
     }
 }

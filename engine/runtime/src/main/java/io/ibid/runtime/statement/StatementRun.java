@@ -109,6 +109,7 @@ public final class StatementRun {
     public Result runIn(Transaction transaction) {
         how.guard().accept(transaction.base());
         transaction.setAuthor(how.permissions());
+        transaction.setIssuer(how.issuer());
         if (!statement.isReadOnly() && statement.calls(PeerFunction.SUBSCRIBED)) {
             context().requireSubscriptions();
         }

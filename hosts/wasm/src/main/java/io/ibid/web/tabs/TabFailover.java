@@ -98,7 +98,7 @@ public final class TabFailover implements Failover {
         }
         List<SidePut> puts = new ArrayList<>(local.sidePuts());
         puts.addAll(unsavedPuts(head));
-        return new Change.Local(local.hlc(), local.documents(), puts, local.node());
+        return new Change.Local(local.hlc(), local.documents(), puts, local.node(), local.attribution());
     }
 
     private List<SidePut> unsavedPuts(Head head) {

@@ -103,7 +103,8 @@ public interface ServedDatabase {
                     principal.role().caller(),
                     principal.permissions(),
                     share,
-                    principal::requireSetsAt);
+                    principal::requireSetsAt,
+                    principal.issuer());
         }
     }
 

@@ -551,7 +551,7 @@ public final class DeviceCredentials {
         }
         TokenSets sets = template == null ? null : new TokenSets(database, memberships, template, grant);
         Permissions permissions = sets == null ? grant.permissions() : sets.permissions();
-        return new Principal("user:" + grant.userId(), Role.WRITE, permissions, validity(token), sets);
+        return new Principal(Principal.USER_PREFIX + grant.userId(), Role.WRITE, permissions, validity(token), sets);
     }
 
     /**

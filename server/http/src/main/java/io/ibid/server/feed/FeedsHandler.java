@@ -54,7 +54,7 @@ public final class FeedsHandler {
         Value body = exchange.readBody();
         try {
             Fields request = new Fields(object(body));
-            request.allowOnly("name", "collection", "condition", "backfill", "retentionBytes", "sink");
+            request.allowOnly("name", "collection", "condition", "backfill", "authors", "retentionBytes", "sink");
             FeedDefinition definition = definition(exchange, request);
             feeds.of(exchange.database()).create(definition, request.flag("backfill"));
             respond(
@@ -84,7 +84,8 @@ public final class FeedsHandler {
                         exchange.database().open().parameters().get(Catalogue.SCHEMA)),
                 request.number("retentionBytes", RETENTION_BYTES_MIN, RETENTION_BYTES_MAX, RETENTION_BYTES_DEFAULT),
                 clock.millis(),
-                configure(exchange, Value.Struct.EMPTY, request.object("sink")));
+                configure(exchange, Value.Struct.EMPTY, request.object("sink")),
+                !request.has("authors") || request.flag("authors"));
     }
 
     /**
@@ -249,6 +250,7 @@ public final class FeedsHandler {
                 .put("name", Value.of(definition.name()))
                 .put("collection", text(definition.source().collection()))
                 .put("condition", text(definition.source().condition()))
+                .put("authors", Value.of(definition.namesAuthors()))
                 .put("retentionBytes", Value.of(definition.retentionBytes()))
                 .put("createdAt", time(Instant.ofEpochMilli(definition.createdMs())))
                 .put("sink", types.describe(definition.sink()));

@@ -1,6 +1,7 @@
 package io.ibid.server.routing;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.change.Issuer;
 import io.ibid.core.store.read.Published;
 import io.ibid.runtime.statement.AccessRule;
 import io.ibid.server.http.Failure;
@@ -34,6 +35,9 @@ public record Principal(
     /** Another server of the cluster, in a request that it makes itself and does not forward. */
     public static final Principal SERVER = new Principal("server", Role.OPERATOR, Permissions.ALL, () -> true);
 
+    /** Begins the name of a login, and is followed by the user's id. */
+    public static final String USER_PREFIX = "user:";
+
     /** Creates a principal whose permissions never change. */
     public Principal(String name, Role role, Permissions permissions, BooleanSupplier validity) {
         this(name, role, permissions, validity, null);
@@ -45,6 +49,13 @@ public record Principal(
      */
     public boolean isValid() {
         return validity.getAsBoolean() && (sets == null || sets.failure() == null);
+    }
+
+    /** Returns this principal as feeds name it. */
+    public Issuer issuer() {
+        return name.startsWith(USER_PREFIX)
+                ? new Issuer(name.substring(USER_PREFIX.length()), null)
+                : new Issuer(null, name);
     }
 
     /** Returns whether the sets have changed since the permissions were filled. */

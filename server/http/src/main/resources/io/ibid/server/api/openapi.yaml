@@ -1822,6 +1822,7 @@ components:
         collection: {type: string, nullable: true, description: The default is all collections.}
         condition: {type: string, nullable: true, description: 'DQL, as in a subscription. It needs a collection.'}
         backfill: {type: boolean, description: Whether the existing documents are sent too.}
+        authors: {type: boolean, description: Whether events say who made the change and when. The default is true.}
         retentionBytes: {type: integer, format: int64, minimum: 1024, description: The size that pending events may reach. The default is 1 GiB.}
         sink: {$ref: '#/components/schemas/SinkRequest'}
     SinkRequest:
@@ -1856,6 +1857,7 @@ components:
         name: {type: string}
         collection: {type: string, nullable: true}
         condition: {type: string, nullable: true}
+        authors: {type: boolean}
         retentionBytes: *int64
         createdAt: *time
         sink: {$ref: '#/components/schemas/Sink'}

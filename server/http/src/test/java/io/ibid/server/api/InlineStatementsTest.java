@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.change.Issuer;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -226,7 +227,14 @@ public final class InlineStatementsTest {
             }
         };
         ExecuteOptions options = new ExecuteOptions(
-                false, 0, () -> false, ExecuteOptions.FLEXIBLE.caller(), Permissions.ALL, share, state -> {});
+                false,
+                0,
+                () -> false,
+                ExecuteOptions.FLEXIBLE.caller(),
+                Permissions.ALL,
+                share,
+                state -> {},
+                Issuer.NONE);
         long fsyncs = database.syncs();
         database.executeThrough(delegate, "INSERT INTO c DOCUMENTS ({'a': 1})", Value.Struct.EMPTY, options)
                 .close();

@@ -5,6 +5,7 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_RUNNING_STATEMENTS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.change.Issuer;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -88,7 +89,14 @@ class UndurableWritesTest {
             }
         };
         ExecuteOptions options = new ExecuteOptions(
-                false, 0, () -> false, ExecuteOptions.FLEXIBLE.caller(), Permissions.ALL, share, state -> {});
+                false,
+                0,
+                () -> false,
+                ExecuteOptions.FLEXIBLE.caller(),
+                Permissions.ALL,
+                share,
+                state -> {},
+                Issuer.NONE);
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
             database.execute("SELECT * FROM c", Value.Struct.EMPTY, options).close();
             assertThat(reports).hasValue(0);

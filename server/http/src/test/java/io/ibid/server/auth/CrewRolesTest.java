@@ -3,14 +3,19 @@ package io.ibid.server.auth;
 import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.ibid.Ditto;
 import io.ibid.server.RealServer;
 import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -86,6 +91,31 @@ final class CrewRolesTest {
                 tablet,
                 "INSERT INTO %s DOCUMENTS ({'_id': {'user': '%s', 'n': %d}, 'cents': 6000})"
                         .formatted(collection, user, number));
+    }
+
+    @Test
+    void a_feed_names_the_signer_of_an_order_that_has_crossed_a_colleagues_tablet() throws IOException {
+        List<String> events = new CopyOnWriteArrayList<>();
+        HttpServer webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        webhook.createContext("/", exchange -> {
+            try (exchange) {
+                events.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)
+                        .replace('"', '\''));
+                exchange.sendResponseHeaders(204, -1);
+            }
+        });
+        webhook.start();
+        try {
+            String feed = "{'name':'f','collection':'orders','sink':{'type':'webhook','url':'http://127.0.0.1:%d/'}}"
+                    .formatted(webhook.getAddress().getPort());
+            assertThat(server.call("POST", "/api/v5/feeds", feed).statusCode()).isEqualTo(201);
+            insert(bob, "orders", "bob", 1);
+            Wait.until(() -> !events.isEmpty());
+        } finally {
+            webhook.stop(0);
+        }
+        assertThat(events.getFirst())
+                .containsPattern("'authorship':'claimed','receivedAt':'[^']+Z','user':'bob','writtenAt':'[^']+Z'}$");
     }
 
     @Test

@@ -222,7 +222,7 @@ class FeedsTest {
     void events_and_conditions_see_documents_as_the_schema_declares_them() throws InterruptedException {
         execute("INSERT INTO cars DOCUMENTS ({'_id':1,'n':1,'more':1}), ({'_id':2,'n':'x'})");
         execute("ALTER SYSTEM SET schema = 'COLLECTION cars (n INTEGER REQUIRED, tags LIST OF STRING)'");
-        create("typed", "'backfill':true,'condition':'n > 0',", "");
+        create("typed", "'authors':false,'backfill':true,'condition':'n > 0',", "");
         String misspelt = "{'name':'bad','collection':'cars','condition':'tasg = 1','sink':{'type':'webhook','url':'"
                 + url("bad") + "'}}";
         assertThat(server.call("POST", "/api/v5/feeds", misspelt).body()).contains("the condition is invalid", "tags");
@@ -246,8 +246,9 @@ class FeedsTest {
 
     @Test
     void a_webhook_gets_signed_events_of_statements_and_of_devices() throws Exception {
-        String secret =
-                ((Value.Text) create("fast", "'condition':'kw > 50',", "").get("secret")).value();
+        String secret = ((Value.Text) create("fast", "'authors':false,'condition':'kw > 50',", "")
+                        .get("secret"))
+                .value();
         execute("INSERT INTO cars DOCUMENTS ({'_id':'é','kw':60}), ({'_id':'slow','kw':1})");
         execute("INSERT INTO dogs DOCUMENTS ({'_id':'other','kw':60})");
         execute("UPDATE cars SET kw = 70 WHERE _id = 'é'");
@@ -285,6 +286,22 @@ class FeedsTest {
         assertThat(server.call("DELETE", "/api/v5/feeds/fast", null).body()).doesNotContain(secret);
         assertThat(get("/api/v5/feeds")).isEqualTo("{\"feeds\":[]}");
         assertThat(get("/metrics")).doesNotContain("feed=");
+    }
+
+    @Test
+    void a_statement_is_proven_and_a_backfill_names_nobody() throws InterruptedException {
+        insert(0, 1);
+        create("f", "'backfill':true,", "");
+        awaitIdle("f");
+        server.close();
+        server = new RealServer(folder);
+        execute("DELETE FROM cars WHERE _id = 0");
+        awaitIdle("f");
+
+        assertThat(events("f").getFirst()).endsWith("'newValue':{'_id':0,'n':0}}}");
+        assertThat(events("f").getLast())
+                .contains("'remove'", "'authorship':'proven'", "'credential':'operator'", "'user':null")
+                .containsPattern("'receivedAt':'([^']+Z)'.*'writtenAt':'\\1'");
     }
 
     @Test

@@ -471,6 +471,7 @@ public final class Apply {
         PlainDocument plain = staged.plain();
         if (absent && plain != null && !hasPast(staged.key()) && mistakeIn(staged.key()) == null) {
             VersionSignature signature = signatures().keepsSignatures() ? staged.signature() : null;
+            feeds.onMerge(staged.key(), signer, VersionVector.EMPTY, staged);
             insert(
                     staged.key(),
                     plain,
@@ -556,6 +557,7 @@ public final class Apply {
         Delta deletion = purgedDeletion(staged, document);
         VersionVector before = document.vv();
         Delta local = settlesLateEdits(before, delta.vv()) ? document.extract(Known.NOTHING) : null;
+        feeds.onMerge(staged.key(), signer, before, staged);
         MergeOutcome outcome = document.merge(delta, commit);
         SignedVersion arrived = deletion != null ? null : signedVersion(staged, document);
         boolean isAmended = local != null && outcome.changed() && LateEdits.settle(local, delta, document, commit);

@@ -1,8 +1,10 @@
 package io.ibid.core.store.change;
 
 import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Mistake;
 import io.ibid.core.store.hidden.KeptEviction;
+import io.ibid.core.store.image.Attribution;
 import io.ibid.core.store.image.IndexStep;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
@@ -32,7 +34,7 @@ public sealed interface Change extends Proposal {
     /** Returns the same transaction with another time. Only the simulator's {@code APPLYCLOCK} ablation uses this. */
     default Change at(long otherHlc) {
         return this instanceof Local local
-                ? new Local(otherHlc, local.documents(), local.sidePuts(), local.node())
+                ? new Local(otherHlc, local.documents(), local.sidePuts(), local.node(), local.attribution())
                 : this;
     }
 
@@ -68,10 +70,20 @@ public sealed interface Change extends Proposal {
      * @param documents yields each document once, and the same ones in every iteration. For a transaction larger than
      *     memory they are read from disk, and stay valid until the next transaction begins
      */
-    record Local(long hlc, Iterable<DocumentChange> documents, List<SidePut> sidePuts, NodeEffects node)
+    record Local(
+            long hlc,
+            Iterable<DocumentChange> documents,
+            List<SidePut> sidePuts,
+            NodeEffects node,
+            Attribution attribution)
             implements Change {
         public Local {
             sidePuts = List.copyOf(sidePuts);
+        }
+
+        /** Creates a change that the store makes by itself. */
+        public Local(long hlc, Iterable<DocumentChange> documents, List<SidePut> sidePuts, NodeEffects node) {
+            this(hlc, documents, sidePuts, node, Issuer.NONE.attributionAt(HybridClock.milliseconds(hlc)));
         }
     }
 

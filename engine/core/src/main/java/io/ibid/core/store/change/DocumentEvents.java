@@ -1,6 +1,7 @@
 package io.ibid.core.store.change;
 
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.store.image.Attribution;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.record.Record;
 import java.util.EnumMap;
@@ -9,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events that one write of a document can cause. Each is built once and shared by the feeds of one typing, so the
+ * The events that one write of a document can cause. Each is built once and shared by the feeds of one shape, so the
  * memory that a large document needs does not grow with their number. Requires the write lock.
  */
 final class DocumentEvents {
@@ -35,11 +36,20 @@ final class DocumentEvents {
     private final Typing typing;
     private final long commit;
     private final long timeMs;
+    private final @Nullable Attribution attribution;
     private final Map<Kind, Stored> built = new EnumMap<>(Kind.class);
     private @Nullable String oldValue;
     private @Nullable String newValue;
 
-    DocumentEvents(@Nullable Record old, Record now, Typing typing, long commit, long timeMs) {
+    /** @param attribution null if the events name no author */
+    DocumentEvents(
+            @Nullable Record old,
+            Record now,
+            Typing typing,
+            long commit,
+            long timeMs,
+            @Nullable Attribution attribution) {
+        this.attribution = attribution;
         this.typing = typing;
         this.old = old;
         this.now = now;
@@ -66,9 +76,9 @@ final class DocumentEvents {
     private FeedEvent build(Kind kind) {
         return switch (kind) {
             case EXISTING -> FeedEvent.existing(Objects.requireNonNull(old), typing, timeMs);
-            case UPSERT -> FeedEvent.changed(commit, now.key(), null, newValue(), timeMs);
-            case UPDATE -> FeedEvent.changed(commit, now.key(), oldValue(), newValue(), timeMs);
-            case REMOVE -> FeedEvent.changed(commit, now.key(), oldValue(), null, timeMs);
+            case UPSERT -> FeedEvent.changed(commit, now.key(), null, newValue(), attribution, timeMs);
+            case UPDATE -> FeedEvent.changed(commit, now.key(), oldValue(), newValue(), attribution, timeMs);
+            case REMOVE -> FeedEvent.changed(commit, now.key(), oldValue(), null, attribution, timeMs);
         };
     }
 

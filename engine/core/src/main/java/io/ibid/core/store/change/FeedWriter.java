@@ -1,6 +1,7 @@
 package io.ibid.core.store.change;
 
 import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
@@ -18,6 +19,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.FeedKeys;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.Signatory;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.Arrays;
@@ -43,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  * its commit.
  */
 final class FeedWriter {
+    private record EventShape(Typing typing, boolean namesAuthors) {}
+
     private final Image base;
     private final FeedSet before;
     private final Snapshot snapshot;
@@ -51,6 +55,7 @@ final class FeedWriter {
     private final long timeMs;
     private final boolean isLocal;
     private final @Nullable IncomingUnit incoming;
+    private final Attributor attributor;
     private final StoreId storeId;
     private final SortedMap<Integer, Outbox> outboxes;
     private SortedMap<Integer, FeedDefinition> definitions;
@@ -70,6 +75,7 @@ final class FeedWriter {
         this.timeMs = HybridClock.milliseconds(change.hlc());
         this.isLocal = change instanceof Change.Local;
         this.incoming = change instanceof Change.Unit merge ? merge.unit() : null;
+        this.attributor = new Attributor(change);
         this.storeId = base.identity().storeId();
         this.definitions = before.definitions();
         this.outboxes = new TreeMap<>(before.outboxes());
@@ -86,12 +92,19 @@ final class FeedWriter {
         }
     }
 
+    /** Notes a delta that is about to be merged into a version of a document. */
+    void onMerge(DocumentKey key, @Nullable Signatory signer, VersionVector version, IncomingUnit.Staged delta) {
+        if (!definitions.isEmpty()) {
+            attributor.onMerge(key, signer, version, delta.vv());
+        }
+    }
+
     /** Writes the events for a document's new record. {@code old} is null if the document was absent. */
     void write(int collection, DocumentKey key, @Nullable Record old, Record now) {
         if (definitions.isEmpty()) {
             return;
         }
-        Map<Typing, DocumentEvents> byTyping = new LinkedHashMap<>(2);
+        Map<EventShape, DocumentEvents> byShape = new LinkedHashMap<>(2);
         for (Map.Entry<Integer, FeedDefinition> entry : definitions.entrySet()) {
             int feed = entry.getKey();
             FeedDefinition.Source source = entry.getValue().source();
@@ -119,8 +132,11 @@ final class FeedWriter {
                 }
                 continue;
             }
-            DocumentEvents events = byTyping.computeIfAbsent(
-                    source.typing(key.collection()), typing -> new DocumentEvents(old, now, typing, commit, timeMs));
+            DocumentEvents events = byShape.computeIfAbsent(
+                    new EventShape(
+                            source.typing(key.collection()), entry.getValue().namesAuthors()),
+                    shape -> new DocumentEvents(
+                            old, now, shape.typing, commit, timeMs, shape.namesAuthors ? attributor.of(key) : null));
             boolean wasSelected = old != null && source.selects(old);
             if (wasSelected && awaitsBackfill(feed, collection, Objects.requireNonNull(old))) {
                 record(feed, entry.getValue(), events.get(DocumentEvents.Kind.EXISTING));

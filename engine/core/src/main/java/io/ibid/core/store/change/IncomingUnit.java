@@ -28,6 +28,11 @@ public interface IncomingUnit {
         return null;
     }
 
+    /** Returns who has contributed the deltas, or null if that is unknown. */
+    default @Nullable UnitAuthors authors() {
+        return null;
+    }
+
     /**
      * Opens a new scan. Every scan yields the same deltas in the order of their arrival. One document may have several.
      */

@@ -29,6 +29,7 @@ import io.ibid.core.query.data.Warning;
 import io.ibid.core.query.data.WorkLimits;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Edited;
+import io.ibid.core.store.change.Issuer;
 import io.ibid.core.store.hidden.Keeper;
 import io.ibid.core.store.hidden.KeptEviction;
 import io.ibid.core.store.hidden.Suspension;
@@ -111,6 +112,7 @@ public final class Transaction implements Target {
     private boolean isOfConnector;
     private @Nullable Dot lastEvent;
     private Permissions author = Permissions.ALL;
+    private Issuer issuer = Issuer.NONE;
     /** The store's epoch after this transaction. */
     private long nextEpoch;
 
@@ -202,6 +204,11 @@ public final class Transaction implements Target {
      */
     public void setAuthor(Permissions permissions) {
         author = permissions;
+    }
+
+    /** Sets the party that feeds name for the whole transaction. */
+    public void setIssuer(Issuer party) {
+        issuer = party;
     }
 
     /** Returns the state on which this transaction builds, without its own writes. The caller must not close it. */
@@ -901,6 +908,7 @@ public final class Transaction implements Target {
     }
 
     private Change commit(Iterable<Change.DocumentChange> documents) {
-        return new Change.Local(tick(), documents, sidePuts, head.effects(nextEpoch));
+        return new Change.Local(
+                tick(), documents, sidePuts, head.effects(nextEpoch), issuer.attributionAt(head.wallMs()));
     }
 }

@@ -12,6 +12,7 @@ import io.ibid.core.store.change.PrebuiltTables;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.change.Refusals;
+import io.ibid.core.store.change.UnitAuthors;
 import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
@@ -399,6 +400,11 @@ public final class UnitPrebuild {
         @Override
         public StoreId sender() {
             return sender;
+        }
+
+        @Override
+        public @Nullable UnitAuthors authors() {
+            return whole.authors();
         }
 
         /** Estimates the size by the average delta. */

@@ -36,11 +36,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param retentionBytes the size that its undelivered events may reach
  * @param sink opaque to the store; may hold secrets
+ * @param namesAuthors whether its events have an {@link Attribution}
  */
-public record FeedDefinition(String name, Source source, long retentionBytes, long createdMs, Value.Struct sink) {
+public record FeedDefinition(
+        String name, Source source, long retentionBytes, long createdMs, Value.Struct sink, boolean namesAuthors) {
 
     /** The schema is stored as this field of the sink, so that earlier releases can still decode the definition. */
     private static final String SCHEMA = "$schema";
+
+    /** Likewise for {@link #namesAuthors}. */
+    private static final String AUTHORS = "$authors";
+
+    public FeedDefinition(String name, Source source, long retentionBytes, long createdMs, Value.Struct sink) {
+        this(name, source, retentionBytes, createdMs, sink, false);
+    }
 
     /** The documents that a feed follows. */
     public static final class Source {
@@ -182,11 +191,11 @@ public record FeedDefinition(String name, Source source, long retentionBytes, lo
     }
 
     public FeedDefinition withSource(Source other) {
-        return new FeedDefinition(name, other, retentionBytes, createdMs, sink);
+        return new FeedDefinition(name, other, retentionBytes, createdMs, sink, namesAuthors);
     }
 
     public FeedDefinition withSink(Value.Struct other) {
-        return new FeedDefinition(name, source, retentionBytes, createdMs, other);
+        return new FeedDefinition(name, source, retentionBytes, createdMs, other, namesAuthors);
     }
 
     public byte[] encode() {
@@ -201,7 +210,7 @@ public record FeedDefinition(String name, Source source, long retentionBytes, lo
         Value schema = source.typings.isEmpty() ? Value.MISSING : Value.of(source.schema.text());
         return out.varint(retentionBytes)
                 .varint(createdMs)
-                .bytes(Cbor.encode(sink.with(SCHEMA, schema)))
+                .bytes(Cbor.encode(sink.with(SCHEMA, schema).with(AUTHORS, namesAuthors ? Value.TRUE : Value.MISSING)))
                 .toByteArray();
     }
 
@@ -216,10 +225,13 @@ public record FeedDefinition(String name, Source source, long retentionBytes, lo
             throw new MalformedException("the sink of the feed " + name + " is not an object");
         }
         in.expectEnd();
-        return sink.get(SCHEMA) instanceof Value.Text(String schema)
-                ? new FeedDefinition(
-                        name, withSchema(source, schema), retentionBytes, createdMs, sink.with(SCHEMA, Value.MISSING))
-                : new FeedDefinition(name, source, retentionBytes, createdMs, sink);
+        return new FeedDefinition(
+                name,
+                sink.get(SCHEMA) instanceof Value.Text(String schema) ? withSchema(source, schema) : source,
+                retentionBytes,
+                createdMs,
+                sink.with(SCHEMA, Value.MISSING).with(AUTHORS, Value.MISSING),
+                sink.get(AUTHORS).equals(Value.TRUE));
     }
 
     private static Source withSchema(Source source, String schema) {

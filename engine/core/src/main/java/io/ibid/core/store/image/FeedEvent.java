@@ -31,26 +31,35 @@ public record FeedEvent(long timeMs, byte[] key, byte[] json) {
 
     /** Returns the event of a backfill: the document as it is, under the commit that last changed it. */
     public static FeedEvent existing(Record record, Typing typing, long timeMs) {
-        return changed(record.commit(), record.key(), null, valueOf(record, typing), timeMs);
+        return changed(record.commit(), record.key(), null, valueOf(record, typing), null, timeMs);
     }
 
     /**
      * @param oldValue see {@link #valueOf}; null if the feed did not select the document. Likewise {@code newValue},
      *     but not both
+     * @param attribution null if the event names no author
      */
     public static FeedEvent changed(
-            long commit, DocumentKey document, @Nullable String oldValue, @Nullable String newValue, long timeMs) {
+            long commit,
+            DocumentKey document,
+            @Nullable String oldValue,
+            @Nullable String newValue,
+            @Nullable Attribution attribution,
+            long timeMs) {
         StringBuilder collection = new StringBuilder("\"collection\":");
         Json.appendText(collection, document.collection());
         String change = newValue == null
                 ? "\"remove\",\"value\":" + oldValue
                 : (oldValue == null ? "\"upsert\"" : "\"update\"") + ",\"oldValue\":" + oldValue + ",\"newValue\":"
                         + newValue;
+        String end = attribution == null
+                ? "}"
+                : "," + Json.write(attribution.describe()).substring(1);
         return new FeedEvent(
                 timeMs,
                 utf8("{" + collection + ",\"_id\":" + Json.write(document.id().value()) + "}"),
                 utf8("{\"txnId\":" + commit + ",\"type\":\"documentChanged\"," + collection + ",\"change\":{\"method\":"
-                        + change + "}}"));
+                        + change + "}" + end));
     }
 
     /** Returns the event which tells the consumer that events up to this commit are missing. */

@@ -7,6 +7,7 @@ import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.change.Refusals;
+import io.ibid.core.store.change.UnitAuthors;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.decision.UnitPrebuild;
 import io.ibid.core.store.image.EvictedVersion;
@@ -34,6 +35,7 @@ final class StagedUnit implements IncomingUnit {
     private final RemotePeer remote;
     private final ReceivedCommits received;
     private final Reception reception;
+    private final UnitAuthors authors;
     private final List<Segment> segments;
     private final Set<DocumentKey> unconfirmedEvictions;
     private final EvictedCopyFilter.Pass copies;
@@ -59,6 +61,7 @@ final class StagedUnit implements IncomingUnit {
             RemotePeer remote,
             ReceivedCommits received,
             Reception reception,
+            UnitAuthors authors,
             List<Segment> segments,
             Set<DocumentKey> unconfirmedEvictions,
             EvictedCopyFilter.Pass copies,
@@ -75,6 +78,7 @@ final class StagedUnit implements IncomingUnit {
         this.remote = remote;
         this.received = received;
         this.reception = reception;
+        this.authors = authors;
         this.segments = List.copyOf(segments);
         this.unconfirmedEvictions = unconfirmedEvictions;
         this.copies = copies;
@@ -96,6 +100,11 @@ final class StagedUnit implements IncomingUnit {
     @Override
     public SenderReceipt receiptAt(long hlc) {
         return new SenderReceipt(remote.peerKey(), remote.storeId(), received.at(HybridClock.milliseconds(hlc)));
+    }
+
+    @Override
+    public UnitAuthors authors() {
+        return authors;
     }
 
     @Override

@@ -24,6 +24,7 @@ final class UnitWriter {
     private final EvictionReporter evictions;
     private final IncomingSetAside setAside;
     private final EvictedCopyFilter copies;
+    private final SessionAuthors authors = new SessionAuthors();
 
     private long lastCommitWallMs;
     private long causalGaps;
@@ -62,6 +63,7 @@ final class UnitWriter {
                 context.remote(),
                 context.progress().received(),
                 new AcceptancePolicy(context),
+                authors.ofUnit(context.remote(), context.wallMs()),
                 segments,
                 evictions.unconfirmedAt(forgetSeen),
                 copies.newPass(liveSegments),
