@@ -216,6 +216,26 @@ class CustodyTest {
     }
 
     @Test
+    void a_later_change_of_bob_outlasts_the_confirmation_of_anns_own() {
+        lab.subscribe(bob, ALL_PHOTOS);
+        lab.write(ann, t -> Lab.insert(t, PHOTOS, "f1/stock", "ann", 1));
+        fixture.connect(bob, ann);
+        fixture.connect(bob, server);
+        lab.run(3_000);
+        fixture.disconnect(bob, server);
+        lab.write(bob, t -> Lab.set(t, PHOTOS, "f1/stock", "bob", 2));
+        lab.run(3_000);
+        bob.die(/* isPowerCut= */ true);
+        logIn("cat", OTHER_CREW);
+        land();
+        assertThat(database().sync().status().undeliveredWork()).singleElement().matches(Undelivered::isCarried);
+
+        logIn("dan", CREW);
+
+        assertThat(Lab.field(server, PHOTOS, "f1/stock", "bob")).isEqualTo("2");
+    }
+
+    @Test
     void giving_up_a_document_without_own_work_spares_the_sale() {
         sellAndBreak(sales(1));
         lab.write(ann, t -> Lab.giveUp(t, PHOTOS, "f1/1000"));

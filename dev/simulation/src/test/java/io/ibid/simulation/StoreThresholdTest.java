@@ -456,7 +456,10 @@ class StoreThresholdTest {
                 commit(
                         store,
                         "INSERT INTO c DOCUMENTS ({'_id': 1, 'a': true, 'b': true}), ({'_id': 2, 'a': true, 'b': true})");
-                commit(store, "UPDATE c APPLY a INCREMENT BY 1", "UPDATE c APPLY b INCREMENT BY 1 WHERE _id = 2");
+                commit(
+                        store,
+                        "UPDATE COLLECTION c (a COUNTER) APPLY a RESTART WITH 1",
+                        "UPDATE COLLECTION c (b COUNTER) APPLY b RESTART WITH 1 WHERE _id = 2");
                 for (String condition :
                         List.of("(a REGISTER) USE INDEX 'i' WHERE a = true", "(a COUNTER) USE INDEX 'i' WHERE a = 1")) {
                     assertThat(execute(begin(store), "SELECT _id FROM COLLECTION c " + condition))

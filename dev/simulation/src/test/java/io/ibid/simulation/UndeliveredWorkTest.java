@@ -684,7 +684,10 @@ class UndeliveredWorkTest {
             lab.run(10_000);
         }
 
-        assertAllSynced();
+        // The server does not tell this login whether it has the neighbour's later change.
+        assertThat(database().sync().status().undeliveredWork()).singleElement().matches(Undelivered::isCarried);
+        assertThat(Shops.notSynced(till)).isEmpty();
+        assertThat(isSynced(Lab.head(till))).isTrue();
         assertThat(Lab.knows(till, PHOTOS, "a/1")).isFalse();
         assertThat(shops.wasSent(till, "a secret")).isFalse();
     }

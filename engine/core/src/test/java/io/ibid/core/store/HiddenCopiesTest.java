@@ -8,6 +8,7 @@ import static io.ibid.core.store.TestStore.struct;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Set;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.error.IbidException;
@@ -82,7 +83,7 @@ class HiddenCopiesTest {
     }
 
     private void release(List<HiddenCopies.Entry> entries) {
-        store.write((Change) new ReleaseDecision(entries, DeliveryStatus.NONE).decide(store.store.head()));
+        store.write((Change) new ReleaseDecision(entries, Set.of(), DeliveryStatus.NONE).decide(store.store.head()));
     }
 
     @Test

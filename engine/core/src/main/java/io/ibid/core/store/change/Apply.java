@@ -295,6 +295,10 @@ public final class Apply {
         if (copies.isEmpty()) {
             return;
         }
+        if (release.isCarriedOn()) {
+            retained.carryOn(key, copies, HybridClock.milliseconds(change.hlc()));
+            evicts = true;
+        }
         if (release.keep() != null) {
             retained.keep(key, copies.stream().map(HiddenCopies.Copy::record).toList(), release.keep());
         }

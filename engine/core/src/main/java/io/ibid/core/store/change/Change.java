@@ -290,12 +290,18 @@ public sealed interface Change extends Proposal {
      * @param isAlone false if a write or an eviction of the document follows in the same change. Otherwise the release
      *     counts as another eviction, since remote peers assume that this node still has the copies that it sent
      * @param keep how to record delivered copies as a delivered eviction; null if they are not recorded
+     * @param isCarriedOn whether the copies join the carried one, because a server may lack other devices' changes in them
      */
     record Release(
             DocumentKey key,
             List<Integer> users,
             boolean isAlone,
-            @Nullable KeptEviction keep) implements DocumentChange {}
+            @Nullable KeptEviction keep,
+            boolean isCarriedOn) implements DocumentChange {
+        public Release(DocumentKey key, List<Integer> users, boolean isAlone, @Nullable KeptEviction keep) {
+            this(key, users, isAlone, keep, false);
+        }
+    }
 
     /** Makes the copy of a delivered eviction a retained copy of the present user. */
     record Redeliver(DocumentKey key) implements DocumentChange {}

@@ -1,7 +1,11 @@
 package io.ibid.core.store.hidden;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Arrivals;
+import io.ibid.core.crdt.CounterStarts;
 import io.ibid.core.store.image.ChangeValue;
+import io.ibid.core.store.image.FormerIdentities;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Loss;
@@ -32,6 +36,9 @@ public final class Custody {
     /** Read on first use. */
     private @Nullable Set<DocumentKey> lostByServer;
 
+    /** Derived on first use. */
+    private @Nullable Predicate<Actor> ownActors;
+
     public Custody(Image image, DeliveryStatus delivery) {
         this.image = image;
         this.delivery = delivery;
@@ -45,6 +52,30 @@ public final class Custody {
     /** As {@link #mustCarry(Record)}, for an eviction by a login, whose predecessor may have sent the version. */
     public boolean mustCarryHidden(Record record) {
         return mustCarry(record, key -> mayWrite(key) || rightsHistory().coversLately(key));
+    }
+
+    /**
+     * Whether a user's copy has changes of other devices that a server may lack although it has this store's events. Those
+     * events have travelled with all that the document had by then, so only later arrivals count.
+     */
+    public boolean outlastsOwnEvents(HiddenCopies.Copy copy) {
+        if (copy.isCarried() || Ablation.NO_CUSTODY.isOn()) {
+            return false;
+        }
+        if (ownActors == null) {
+            ownActors = FormerIdentities.actors(image);
+        }
+        Arrivals arrivals = copy.record().document().arrivals();
+        long newestOwn = 0;
+        long newestOfOthers = 0;
+        for (int i = 0; i < arrivals.size(); i++) {
+            if (ownActors.test(arrivals.dot(i).actor())) {
+                newestOwn = Math.max(newestOwn, arrivals.commit(i));
+            } else if (!CounterStarts.isShared(arrivals.dot(i))) {
+                newestOfOthers = Math.max(newestOfOthers, arrivals.commit(i));
+            }
+        }
+        return newestOfOthers > newestOwn;
     }
 
     /** @param wasSent whether sync has sent the document. An acknowledgement also passes those that it withholds */

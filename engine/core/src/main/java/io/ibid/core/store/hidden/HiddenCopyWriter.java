@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,13 +121,22 @@ public final class HiddenCopyWriter {
     private void retain(int user, DocumentKey key, Encoded copy, Function<Record, byte[]> orderValue) {
         int collection = number(key);
         Record now = put(user, key, copy);
-        batch.put(HiddenKeys.order(commit, collection, key.id()), orderValue.apply(now));
-        replace(key, List.of(user), new Copy(user, now));
+batch.put(HiddenKeys.order(commit, collection, key.id()), orderValue.apply(now));
+List<Copy> after = replace(key, List.of(user), new Copy(user, now));
+remaining.computeIfPresent(key, (same, left) -> after);
         ReferenceTrust.retain(base, batch, now);
         Set<AttachmentId> known = HiddenCopies.references(before.copies(key));
         known.addAll(References.of(base.record(key)));
         Record changed = before.copies(key).isEmpty() ? base.record(key) : null;
         new UndeliveredBlobTable(base).write(batch, commit, known, changed, now, true);
+    }
+
+    /** Joins copies that this change has released with the carried one. */
+    public void carryOn(DocumentKey key, List<Copy> released, long wallMs) {
+        Document document = new Document();
+        Stream.concat(copies(key).stream().filter(Copy::isCarried), released.stream())
+                .forEach(copy -> document.mergeStored(copy.record().document()));
+        carry(key, encoder.apply(document), wallMs);
     }
 
     private Record put(int holder, DocumentKey key, Encoded copy) {

@@ -560,22 +560,26 @@ public final class Deliveries implements DeliveryStatus {
     /**
      * Drops retained copies that are delivered, in several commits if there are many.
      *
+     * @param askedForOwnEvents see {@link ReleaseDecision}
      * @param onFailure gets the copies that are left if the storage rejects a commit, or if a rollback may have voided their confirmation
      */
-    public void release(List<HiddenCopies.Entry> confirmed, Consumer<List<HiddenCopies.Entry>> onFailure) {
+    public void release(
+            List<HiddenCopies.Entry> confirmed,
+            Set<HiddenCopies.Entry> askedForOwnEvents,
+            Consumer<List<HiddenCopies.Entry>> onFailure) {
         if (confirmed.isEmpty()) {
             return;
         }
         int count = SyncThreshold.CHANGE_SCAN_ENTRIES.cap(confirmed.size());
         long rollbacksBefore = rollbacks;
-        writer.submit(new ReleaseDecision(confirmed.subList(0, count), this), decided -> {
+        writer.submit(new ReleaseDecision(confirmed.subList(0, count), askedForOwnEvents, this), decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {
                 log.debug("Dropping the delivered copies of evicted documents failed: {}", cause.getMessage());
                 onFailure.accept(confirmed);
             } else if (rollbacks != rollbacksBefore && count < confirmed.size()) {
                 onFailure.accept(confirmed.subList(count, confirmed.size()));
             } else {
-                release(confirmed.subList(count, confirmed.size()), onFailure);
+                release(confirmed.subList(count, confirmed.size()), askedForOwnEvents, onFailure);
             }
         });
     }

@@ -20,6 +20,7 @@ import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -507,11 +508,15 @@ final class RetainedOffers {
                 queued.put(key, Step.SECOND_DIGEST);
             }
         });
+        Set<Entry> askedForOwnEvents = new LinkedHashSet<>();
+        closed.values().stream()
+                .filter(offer -> offer.step == Step.OWN_EVENTS_DIGEST)
+                .forEach(offer -> askedForOwnEvents.addAll(offer.copies));
         closed.clear();
         postponed.addAll(carried.onAck());
         postponed.forEach(key -> queued.putIfAbsent(key, Step.START));
         postponed.clear();
-        release(confirmed);
+        release(confirmed, askedForOwnEvents);
         // The remote peer assumes that we hold the copies that we have sent. A released copy is reported as evicted by
         // its commit, but these are not released.
         if (!lacking.isEmpty()) {
@@ -523,10 +528,11 @@ final class RetainedOffers {
     }
 
     /** Tries again while the disk is full. If the session ends first, the next one offers the copies again. */
-    private void release(List<Entry> confirmed) {
+    private void release(List<Entry> confirmed, Set<Entry> askedForOwnEvents) {
         deliveries.release(
                 confirmed,
+                askedForOwnEvents,
                 left -> context.timers()
-                        .after(FIRST_RETRY_MS, () -> context.session().event(() -> release(left))));
+                        .after(FIRST_RETRY_MS, () -> context.session().event(() -> release(left, askedForOwnEvents))));
     }
 }
