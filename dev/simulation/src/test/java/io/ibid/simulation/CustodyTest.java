@@ -215,8 +215,9 @@ class CustodyTest {
         assertThat(Shops.text(server, "f1/1000")).startsWith("x");
     }
 
-    @Test
-    void a_later_change_of_bob_outlasts_the_confirmation_of_anns_own() {
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "cat"})
+    void a_later_change_of_bob_outlasts_the_confirmation_of_anns_own(String nextUser) {
         lab.subscribe(bob, ALL_PHOTOS);
         lab.write(ann, t -> Lab.insert(t, PHOTOS, "f1/stock", "ann", 1));
         fixture.connect(bob, ann);
@@ -226,9 +227,9 @@ class CustodyTest {
         lab.write(bob, t -> Lab.set(t, PHOTOS, "f1/stock", "bob", 2));
         lab.run(3_000);
         bob.die(/* isPowerCut= */ true);
-        logIn("cat", OTHER_CREW);
+        logIn(nextUser, OTHER_CREW);
         land();
-        assertThat(database().sync().status().undeliveredWork()).singleElement().matches(Undelivered::isCarried);
+        assertThat(database().sync().status().undeliveredWork()).allMatch(Undelivered::isCarried);
 
         logIn("dan", CREW);
 

@@ -366,8 +366,12 @@ public final class ShopOracle {
         for (DocumentKey key : oracle.documents()) {
             if (!user.rights().mayRead(key) && !authored.contains(new Authored(device, user.name(), key))) {
                 Record record = state.record(key);
-                // A login writes a forbidden INITIAL document again, so its commit may be later than the scope that kept it.
-boolean wasLocal = record != null && guarantees.restrictions().wasLocalSince(device, key.collection(), record.isLocalSeed() ? 0 : record.commit());
+                // A login writes a forbidden INITIAL document again, so its commit may be later than the scope that
+                // kept it.
+                boolean wasLocal = record != null
+                        && guarantees
+                                .restrictions()
+                                .wasLocalSince(device, key.collection(), record.isLocalSeed() ? 0 : record.commit());
                 if (oracle.shares().count("I18", !wasLocal) && record != null && record.isVisible(false)) {
                     throw new Violation("I18", user + " sees " + Oracle.name(key) + " on peer " + device);
                 }

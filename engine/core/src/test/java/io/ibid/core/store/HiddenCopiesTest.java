@@ -8,7 +8,6 @@ import static io.ibid.core.store.TestStore.struct;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Set;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.error.IbidException;
@@ -32,6 +31,7 @@ import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -121,9 +121,9 @@ public final class HiddenCopyWriter {
     private void retain(int user, DocumentKey key, Encoded copy, Function<Record, byte[]> orderValue) {
         int collection = number(key);
         Record now = put(user, key, copy);
-batch.put(HiddenKeys.order(commit, collection, key.id()), orderValue.apply(now));
-List<Copy> after = replace(key, List.of(user), new Copy(user, now));
-remaining.computeIfPresent(key, (same, left) -> after);
+        batch.put(HiddenKeys.order(commit, collection, key.id()), orderValue.apply(now));
+        List<Copy> after = replace(key, List.of(user), new Copy(user, now));
+        remaining.computeIfPresent(key, (same, left) -> after);
         ReferenceTrust.retain(base, batch, now);
         Set<AttachmentId> known = HiddenCopies.references(before.copies(key));
         known.addAll(References.of(base.record(key)));
