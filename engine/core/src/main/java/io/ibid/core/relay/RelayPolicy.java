@@ -73,7 +73,7 @@ public record RelayPolicy(
     private static final Dot UNSIGNED_MARK = new Dot(1, Actor.ZERO);
 
     /** The version by which WANT asks for the whole of a document that the peer holds without a signature. */
-    public static final VersionVector UNSIGNED_COPY = VersionVector.EMPTY.with(UNSIGNED_MARK);
+    private static final VersionVector UNSIGNED_COPY = VersionVector.EMPTY.with(UNSIGNED_MARK);
 
     /**
      * The entries for one document.
@@ -413,6 +413,16 @@ public record RelayPolicy(
     /** Returns the version by which the two peers compare the document. Any thread. */
     public VersionVector compared(Published snapshot, Record record) {
         return lacksSignature(snapshot, record) ? record.vv().with(UNSIGNED_MARK) : record.vv();
+    }
+
+    /** Returns the version by which WANT names our copy. A copy that lacks its signature asks for the whole document. */
+    public VersionVector namedInWant(Published snapshot, Record record) {
+        return lacksSignature(snapshot, record) ? UNSIGNED_COPY : record.vv();
+    }
+
+    /** Returns the version on which the response to a {@linkplain #namedInWant wanted copy} may build. */
+    public static VersionVector baseForWanted(VersionVector named) {
+        return named.equals(UNSIGNED_COPY) ? VersionVector.EMPTY : named;
     }
 
     private static boolean covers(Rules rules, DocumentKey key) {

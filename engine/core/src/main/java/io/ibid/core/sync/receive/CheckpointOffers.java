@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Offers interrupted lanes to their sender. This is what happens when a link breaks during a transfer:
  *
  * <ol>
- *   <li>{@link Receiver#close} turns each lane that has a checkpoint into an {@link InterruptedLane}. Its changes stay
+ *   <li>{@link UnitPipeline#close} turns each lane that has a checkpoint into an {@link InterruptedLane}. Its changes stay
  *       staged and invisible, and {@link InterruptedTransfers} keeps it for a day. A backfill's checkpoint survives
  *       a restart in a {@link SavedBackfill}, or in the resume token if the backfill is progressive.
  *   <li>The next session {@linkplain #select selects} the lanes that can resume, and names their checkpoints in RESUME.

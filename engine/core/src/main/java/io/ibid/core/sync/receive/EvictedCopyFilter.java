@@ -48,8 +48,8 @@ final class EvictedCopyFilter {
         return new Pass(expectsCopies ? liveSegments : List.of());
     }
 
-    /** Requests the documents that a unit has skipped. Called after the ACK of that unit. */
-    void requestSkipped(Pass pass) {
+    /** Requests the documents that a unit has skipped. Called after its ACK, which has released the hidden copies among them. */
+    void requestUnlessHiddenCopies(Pass pass) {
         if (pass.hasSkipped()) {
             requested.addAll(pass.skippedWhole);
             evictions.add(List.copyOf(pass.skipped), pass.firstEviction);
@@ -83,7 +83,7 @@ final class EvictedCopyFilter {
          * Skips an evicted version, unless this session has requested it, as it does at each eviction while it runs.
          * The bound is above the number of copies that a device keeps.
          */
-        boolean trySkip(DocumentKey key, EvictedVersion evicted) {
+        boolean trySkipAsHiddenCopy(DocumentKey key, EvictedVersion evicted) {
             if (evicted.commit() > startCommit
                     || requested.contains(key)
                     || (!skippedWhole.contains(key)

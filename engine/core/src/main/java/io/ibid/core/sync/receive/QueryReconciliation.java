@@ -186,11 +186,17 @@ final class QueryReconciliation {
             requestAll();
             return;
         }
-        Fingerprint own = items.fingerprint();
-        if (copies != null) {
-            // WANT is legal only after the fingerprints have differed.
-            own = own.mismatching();
-        }
+        Fingerprint own = copies == null ? items.fingerprint() : announceUnselectedCopies(items.fingerprint());
+        openWithCountOfUnpurged(items, own);
+    }
+
+    /** WANT will name the copies, and is legal only after the fingerprints have differed. */
+    private static Fingerprint announceUnselectedCopies(Fingerprint own) {
+        return own.mismatching();
+    }
+
+    /** Sends OPEN. From the fingerprint's count, the sender infers up to which hour we have purged our tombstones. */
+    private void openWithCountOfUnpurged(ItemSet.Builder items, Fingerprint own) {
         phase = phase.transitionTo(new Phase.Opened(items), this);
         send(new ReconStep.Open(own));
         if (own.count() == 0) {
@@ -313,8 +319,7 @@ final class QueryReconciliation {
                 wanted.keySet(),
                 // A new query would read the whole collection, only to save the bytes of a rare unselected copy.
                 purpose == Purpose.FIRST_SYNC ? Selection.SearchScope.SELECTED : Selection.SearchScope.COLLECTION,
-                (record, hash) -> wanted.put(
-                        hash, relay.lacksSignature(snapshot, record) ? RelayPolicy.UNSIGNED_COPY : record.vv()));
+                (record, hash) -> wanted.put(hash, relay.namedInWant(snapshot, record)));
         return wanted;
     }
 

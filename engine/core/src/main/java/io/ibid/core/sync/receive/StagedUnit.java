@@ -119,7 +119,7 @@ final class StagedUnit implements IncomingUnit {
 
     @Override
     public boolean trySkip(DocumentKey key, EvictedVersion evicted) {
-        return copies.trySkip(key, evicted);
+        return copies.trySkipAsHiddenCopy(key, evicted);
     }
 
     @Override

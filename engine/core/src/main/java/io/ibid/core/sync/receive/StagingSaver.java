@@ -78,7 +78,7 @@ final class StagingSaver {
 
     /**
      * @param staged shares all segments that the session has staged
-     * @param mustReconcileAgain see {@link Receiver#mustReconcileAgain}
+     * @param mustReconcileAgain see {@link ReceiveResumption#mustReconcileAgain}
      */
     StagingSaver(
             ReceiveContext context,

@@ -130,7 +130,7 @@ final class UnitWriter {
         if (unit.copies().hasSkipped() && isBusy()) {
             throw new AssertionError("the requested copies change while the writer reads them: " + context.session());
         }
-        copies.requestSkipped(unit.copies());
+        copies.requestUnlessHiddenCopies(unit.copies());
     }
 
     static boolean isApplied(Decided decided) {

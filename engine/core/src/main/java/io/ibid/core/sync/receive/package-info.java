@@ -2,6 +2,7 @@
  * The receiving direction of a session: it stages the changes of a remote peer, and applies each unit in one commit.
  *
  * <p>{@link io.ibid.core.sync.receive.Receiver} takes the messages of one session and hands them to the other classes.
+ * {@code ReceiveResumption} begins the session, and {@code UnitPipeline} owns the path of a change.
  * {@link io.ibid.core.sync.receive.ReceiverRegistry} holds what outlives a session. Everything runs on the loop unless
  * a class says otherwise.
  *

@@ -28,7 +28,7 @@ final class ComparedItems {
     }
 
     /** Chooses the expired hours that are compared, by the receiver's count of items, once all items are added. */
-    void fitTo(long count) {
+    void inferPurgedHours(long count) {
         while (!omitted.isEmpty()
                 && compared.size() + omitted.lastEntry().getValue().size() / 2 < count) {
             compared.addAll(omitted.pollLastEntry().getValue());

@@ -184,7 +184,7 @@ final class SendLanes {
 
     /**
      * Returns the live lane, and then the backfills that have sent least first. They share one pacing window, and a
-     * large backfill must not starve the others.
+     * large backfill must not starve the others. So a receiver makes a backfill urgent by giving it a new lane.
      */
     List<SendLane> inSendingOrder() {
         if (!hasBackfill()) {

@@ -249,7 +249,7 @@ final class SendReconciliation {
         if (!run.selection.addItems(snapshot, context.key().hash(), context.readable(), relay, items::setOf)) {
             return Optional.empty();
         }
-        items.fitTo(theirs.count());
+        items.inferPurgedHours(theirs.count());
         return Optional.of(items);
     }
 
@@ -336,13 +336,14 @@ final class SendReconciliation {
         };
         offload(
                 run,
-                () -> missing.addAll(lookUp(run, wanted, snapshot)),
+                () -> missing.addAll(lookUpWithUnselectedCopies(run, wanted, snapshot)),
                 release,
                 found -> finish(run.subscription, run.commit, missing));
     }
 
-    /** Runs off the loop. Returns the wanted documents of which we have changes that the remote peer lacks. */
-    private List<Message.NeededDocument> lookUp(Run run, Map<Long, VersionVector> wanted, Published snapshot) {
+    /** Runs off the loop. Returns the wanted documents of which we have changes that the remote peer lacks. WANT may also name copies that no query selects, so the whole collection is searched. */
+    private List<Message.NeededDocument> lookUpWithUnselectedCopies(
+            Run run, Map<Long, VersionVector> wanted, Published snapshot) {
         List<Message.NeededDocument> missing = new ArrayList<>();
         run.selection.find(
                 snapshot,
@@ -355,7 +356,7 @@ final class SendReconciliation {
                     if (run.horizon.hasExpired(record) && named.size() == 0) {
                         return;
                     }
-                    VersionVector theirs = named.equals(RelayPolicy.UNSIGNED_COPY) ? VersionVector.EMPTY : named;
+                    VersionVector theirs = RelayPolicy.baseForWanted(named);
                     // Where the versions differ, the remote peer's may be the newer one.
                     if (!record.vv().isAtMost(theirs)) {
                         missing.add(new Message.NeededDocument(record.key(), theirs));

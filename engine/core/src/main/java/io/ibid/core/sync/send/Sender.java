@@ -539,7 +539,7 @@ public final class Sender {
     public void on(Message.Forget forget) {
         requireResumed(forget);
         context.evictions().advanceTo(forget.number());
-        forget.documents().forEach(lanes::enqueueEvicted);
+        resendUnlessHiddenCopies(forget.documents());
         retained.on(forget);
         if (SyncThreshold.QUEUED_EVICTIONS.isExceededBy(lanes.queuedEvictions())) {
             // No CUT has confirmed these evictions, so the remote peer starts its next session with a reconciliation.
@@ -549,6 +549,11 @@ public final class Sender {
                             + " evicted documents wait to be sent again");
         }
         pump.wake();
+    }
+
+    /** A lane sends only what is stored. So a server learns that an entry was no hidden copy when it arrives a second time. */
+    private void resendUnlessHiddenCopies(List<DocumentKey> forgotten) {
+        forgotten.forEach(lanes::enqueueEvicted);
     }
 
     public void on(Message.Mode mode) {

@@ -89,12 +89,15 @@ final class Keepalive {
         }
     }
 
-    /** Notes a message other than PING. If the link {@linkplain #isIdle was idle}, {@link #wake} must follow. */
-    void onTraffic(boolean isSent) {
-        traffic = isSent ? Traffic.UNANSWERED : Traffic.ANSWERED;
-        if (isSent) {
-            link.onResponseExpected();
-        }
+    /** Notes an incoming message other than PING. If the link {@linkplain #isIdle was idle}, {@link #wake} must follow. */
+    void onReceived() {
+        traffic = Traffic.ANSWERED;
+    }
+
+    /** As {@link #onReceived}, for an outgoing message. */
+    void onSent() {
+        traffic = Traffic.UNANSWERED;
+        link.onResponseExpected();
     }
 
     boolean isIdle() {

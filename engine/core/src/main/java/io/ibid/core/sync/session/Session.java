@@ -1,24 +1,17 @@
 package io.ibid.core.sync.session;
 
-import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
-import io.ibid.core.auth.WritePermit;
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.LinkProfile;
-import io.ibid.core.env.LoginHeldException;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.membership.Membership;
-import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.relay.KnownPermits;
-import io.ibid.core.removal.LoginOnDevice;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
@@ -43,16 +36,15 @@ import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ParseBudget;
-import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * The state machine of one link to a remote peer: frames, timers and commits go in, and frames come out. After the
- * {@link Handshake} it dispatches each message to its {@link Sender} or its {@link Receiver}.
+ * {@link Handshake} it dispatches each message to its {@link Sender} or its {@link Receiver}. {@link SessionRights}
+ * holds the remote peer's login, and {@link SessionKeepalive} watches the link.
  *
  * <p>A remote peer that breaks the protocol gets an ERROR that names the violation, and the link is closed. Loop only.
  */
@@ -64,8 +56,6 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** The least delay before a peer whose sets cannot be evaluated reconnects. */
     private static final long SETS_RETRY_MS = 2_000;
-
-    private static final String NEW_LOGIN = "the session restarts with a new login";
 
     private sealed interface Phase extends CheckedPhase<Phase> {
         /** Our HELLO is sent. The remote peer's HELLO has not arrived, or is being checked. */
@@ -127,25 +117,16 @@ public final class Session implements Link.Handler, SessionContext {
     private final BaseRetention bases;
     private final ParseBudget parsed;
     private final Handshake handshake;
-    private final Keepalive keepalive;
+    private final SessionRights rights;
+    private final SessionKeepalive keepalive;
     private final Pacer pacer;
     private final ChannelMultiplexer sideChannels;
     private Phase phase = new Phase.Handshaking();
 
     private LinkTerms remoteTerms = LinkTerms.NONE;
 
-    /**
-     * Set by a valid HELLO, even if the peer is not admitted, and replaced by a RENEW. Other threads read its grant.
-     */
-    private volatile @Nullable RemotePeer remote;
-
-    /** Null unless the remote peer's permissions have sets. */
-    private @Nullable SetGate gate;
-
     /** Why the session has ended, unless that was routine or the link just closed. */
     private @Nullable ConnectionFailure failure;
-
-    private Timers.@Nullable Timer tickTimer;
 
     /**
      * Whether a side channel has sent, or a sender has seen queued bytes. Otherwise the link need not post a task to
@@ -166,7 +147,8 @@ public final class Session implements Link.Handler, SessionContext {
         this.handshake = new Handshake(host, link);
         this.out = new FrameWriter(handshake.hlc());
         this.bases = new BaseRetention(owner.basePool(), out, in);
-        this.keepalive = new Keepalive(link, nowMs());
+        this.rights = new SessionRights(this, host, owner, handshake);
+        this.keepalive = new SessionKeepalive(this, host, owner, rights, in, out);
         this.pacer = new Pacer(host.env().clock(), link.profile(), this::sendProbe);
         event(() -> {
             send(handshake.hello());
@@ -186,14 +168,13 @@ public final class Session implements Link.Handler, SessionContext {
         owner.beforeEvent(this);
         invalidateStatus();
         try {
-            requireUnexpiredGrant();
+            rights.requireUnexpiredGrant();
             body.run();
             if (isOpen()) {
                 bases.enforceLimits();
             }
             flush();
         } catch (ProtocolException e) {
-
             if (!e.fault().isRoutine()) {
                 failing(e.failure());
             }
@@ -212,44 +193,17 @@ public final class Session implements Link.Handler, SessionContext {
         }
     }
 
-    /** Runs before every event, so nothing is accepted after the expiry. An idle session ends at its next tick. */
-    private void requireUnexpiredGrant() {
-        if (remainingGrantMs() <= 0) {
-            throw new ProtocolException(
-                    FaultCode.AUTH,
-                    new ConnectionFailure(
-                            Kind.LOGIN_EXPIRED,
-                            "the login expired at " + Instant.ofEpochMilli(grantExpiresAtMs())
-                                    + "; log in again, or correct the clock that is wrong"));
-        }
-    }
-
-    private long grantExpiresAtMs() {
-        return remote == null ? Grant.NEVER : remote.grant().expiresAtMs();
-    }
-
-    private long remainingGrantMs() {
-        long expiresAtMs = grantExpiresAtMs();
-        return expiresAtMs == Grant.NEVER
-                ? Long.MAX_VALUE
-                : expiresAtMs - host.env().clock().wallMs();
-    }
-
     @Override
     public void received(byte[] frame) {
-        if (gate == null) {
-            handle(frame);
-        } else {
-            gate.whenOpen(() -> handle(frame));
-        }
+        rights.whenCurrent(() -> handle(frame));
     }
 
     private void handle(byte[] frame) {
         event(() -> {
-            keepalive.onFrameReceived(nowMs());
+            keepalive.onFrameReceived();
             boolean wasInBackground = in.isInBackground();
             if (ChannelMultiplexer.isSideChannel(frame)) {
-                noteTraffic(false);
+                keepalive.onReceived();
                 endProbation();
                 sideChannels.received(frame);
             } else {
@@ -257,10 +211,10 @@ public final class Session implements Link.Handler, SessionContext {
                     dispatchMessages(frame);
                 }
             }
-            if (in.isInBackground() != wasInBackground && keepalive.isIdle()) {
-                noteTraffic(false);
+            if (in.isInBackground() != wasInBackground) {
+                keepalive.onRemotePowerProfileChanged();
             }
-            if (out.size() == 0 && keepalive.isPingDue(nowMs())) {
+            if (out.size() == 0 && keepalive.isPingDue()) {
                 send(Message.Ping.request(nowMs()));
             }
         });
@@ -332,12 +286,12 @@ public final class Session implements Link.Handler, SessionContext {
     }
 
     public void onPowerProfileChanged() {
-        eventIfOpen(this::announcePowerProfile);
+        eventIfOpen(keepalive::announcePowerProfile);
     }
 
     /** Returns an idle link to the short timeouts until the remote peer has answered a probe. */
     public void onNetworkChanged() {
-        eventIfOpen(() -> noteTraffic(true));
+        eventIfOpen(keepalive::onSent);
     }
 
     private void eventIfOpen(Runnable body) {
@@ -356,27 +310,27 @@ public final class Session implements Link.Handler, SessionContext {
     private void dispatch(Message message) {
         log.trace("Received from {}: {}", link.remoteAddress(), message);
         if (!(message instanceof Message.Ping)) {
-            noteTraffic(false);
+            keepalive.onReceived();
         }
-        if (gate != null && phase instanceof Phase.Handshaking && !(message instanceof Message.Fault)) {
+        if (rights.hasSets() && phase instanceof Phase.Handshaking && !(message instanceof Message.Fault)) {
             throw new ProtocolException(message.label() + " in the frame of HELLO");
         }
         if (showsAdmission(message)) {
             endProbation();
         }
         switch (message) {
-            case Message.Hello m -> onHello(m);
+            case Message.Hello m -> rights.onHello(m, peer -> admit(m, peer));
             case Message.Fault m -> onFault(m);
             case Message.Ping m -> onPing(m);
-            case Message.Renew m -> onRenew(m);
-            case Message.Permit m -> onPermit(m);
+            case Message.Renew m -> rights.onRenew(m);
+            case Message.Permit m -> rights.onPermit(m);
             case Message.Sets m when followsOwnSets() -> receiver().on(m);
             case Message.Sets m -> {
-                keepalive.restartHandshakeTimeout(nowMs());
+                keepalive.restartHandshakeTimeout();
                 sender().on(m);
             }
             case Message.Subs m -> {
-                keepalive.restartHandshakeTimeout(nowMs());
+                keepalive.restartHandshakeTimeout();
                 sender().on(m);
             }
             case Message.Resume m -> {
@@ -415,25 +369,7 @@ public final class Session implements Link.Handler, SessionContext {
         }
     }
 
-    private void onHello(Message.Hello hello) {
-        RemotePeer peer = handshake.validate(hello);
-        remote = peer;
-        Handshake.requireSupportedRelease(peer);
-        requireUnexpiredGrant();
-        Membership membership = membershipOf(peer, hello.credential());
-        recordLogin(peer, membership);
-        if (membership != null) {
-            gate = new SetGate(
-                    this, host.env(), owner.setWatcher(), membership, peer, withRights -> admit(hello, withRights));
-        } else if (peer.followsSets()) {
-            fail(FaultCode.STOPPING, NEW_LOGIN); // the device has logged in again since it took this token
-        } else {
-            admit(hello, peer);
-        }
-    }
-
     private void admit(Message.Hello hello, RemotePeer peer) {
-        remote = peer;
         owner.onHello(this, peer, hello.nonce());
         if (isEnded()) {
             return;
@@ -470,7 +406,7 @@ public final class Session implements Link.Handler, SessionContext {
         if (peer.publishesSets()) {
             owner.endSetFollowers();
         }
-        SetsPublisher publisher = gate == null ? null : gate.policy().publisher();
+        SetsPublisher publisher = rights.publisher();
         Directions directions = new Directions(
                 new Sender(host, this, peer, key, out, publisher),
                 new Receiver(host, owner.receivers(), this, peer, key, handshake.remoteHead(), in),
@@ -482,7 +418,7 @@ public final class Session implements Link.Handler, SessionContext {
         }
         receiver().start();
         if (owner.isInBackground()) {
-            announcePowerProfile();
+            keepalive.announcePowerProfile();
         }
         sideChannels.open(this, peer);
         invalidateStatus();
@@ -495,40 +431,9 @@ public final class Session implements Link.Handler, SessionContext {
             if (isOpen()) {
                 send(new Message.Renew(credential));
             } else {
-                fail(FaultCode.STOPPING, NEW_LOGIN);
+                rights.restartWithNewLogin();
             }
         });
-    }
-
-    private void onRenew(Message.Renew renew) {
-        RemotePeer renewed = handshake.validate(renew, Objects.requireNonNull(remote));
-        Membership membership = renewed == null ? null : membershipOf(renewed, renew.credential());
-        if (renewed == null
-                || (membership == null) != (gate == null)
-                || (gate != null && !gate.tryRenew(Objects.requireNonNull(membership)))) {
-            fail(FaultCode.STOPPING, NEW_LOGIN);
-            return;
-        }
-        remote = renewed;
-        recordLogin(renewed, membership);
-    }
-
-    /** A permit of an unknown authority or of a later release backs nothing here, so its entries are refused. */
-    private void onPermit(Message.Permit message) {
-        WritePermit permit;
-        try {
-            permit = WritePermit.decode(message.encoded());
-        } catch (IbidException unreadable) {
-            log.debug("Ignoring a permit from {}: {}", link.remoteAddress(), unreadable.getMessage());
-            return;
-        }
-        KnownPermits permits = host.access().verifier().permits();
-        if (host.access().login().authorities().contains(permit.authority()) && permits.isNew(permit)) {
-            if (!permit.isGenuine(host.env().signatures())) {
-                throw new ProtocolException("PERMIT that its authority has not signed");
-            }
-            permits.add(permit);
-        }
     }
 
     /** Called when this device has a further permit, of its own or of another signer. */
@@ -576,31 +481,9 @@ public final class Session implements Link.Handler, SessionContext {
 
     // ---- permissions by membership
 
-    private void recordLogin(RemotePeer peer, @Nullable Membership membership) {
-        if (host.config().isServer()) {
-            PermissionsTemplate template = membership == null ? null : membership.template();
-            new LoginOnDevice(peer.peerKey(), peer.storeId(), peer.grant(), template, remoteClockAheadMs())
-                    .record(host.writer(), host.snapshots(), () -> {});
-        }
-    }
-
-    private @Nullable Membership membershipOf(RemotePeer peer, byte[] credential) {
-        try {
-            return owner.memberships().find(peer.peerKey(), peer.grant(), credential);
-        } catch (LoginHeldException held) {
-            throw new ProtocolException(FaultCode.BUSY, String.valueOf(held.getMessage()));
-        } catch (IbidException rejected) {
-            throw new ProtocolException(FaultCode.AUTH, String.valueOf(rejected.getMessage()));
-        }
-    }
-
     @Override
     public void submitIfPermitted(Writer writer, Decision decision, Consumer<Decided> done) {
-        if (gate == null) {
-            writer.submit(decision, done);
-        } else {
-            gate.submit(writer, decision, done);
-        }
+        rights.submit(writer, decision, done);
     }
 
     /** Returns whether a direction has yet to transfer what was waiting when the session began. */
@@ -610,16 +493,12 @@ public final class Session implements Link.Handler, SessionContext {
 
     @Override
     public boolean areRightsCurrent() {
-        return gate == null || gate.isOpen();
+        return rights.areCurrent();
     }
 
     @Override
     public void whenRightsAreCurrent(Runnable body) {
-        if (gate == null) {
-            event(body);
-        } else {
-            gate.whenOpen(() -> event(body));
-        }
+        rights.whenCurrent(() -> event(body));
     }
 
     @Override
@@ -639,7 +518,7 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** Returns whether this peer follows the sets of its own login in this session. */
     public boolean followsOwnSets() {
-        return isOpen() && Objects.requireNonNull(remote).publishesSets();
+        return isOpen() && rights.requireRemote().publishesSets();
     }
 
     /** Called when this peer's own sets or its credential have changed, unless that restarts the session. */
@@ -711,7 +590,7 @@ public final class Session implements Link.Handler, SessionContext {
         }
         out.add(passed);
         if (!(passed instanceof Message.Ping)) {
-            noteTraffic(true);
+            keepalive.onSent();
         }
         if (passed instanceof Message.Hello) {
             return; // the introduction and the link's terms follow in the same frame
@@ -733,13 +612,15 @@ public final class Session implements Link.Handler, SessionContext {
 
     private void flush() {
         if (out.size() > 0 && !isEnded()) {
-            keepalive.onFrameSent(nowMs());
+            keepalive.onFrameSent();
             link.send(out.take(), mayCompress());
         }
     }
 
     private boolean mayCompress() {
-        return wasOpened() && host.config().compresses() && remote != null && remote.supportsLz4();
+        return wasOpened()
+                && host.config().compresses()
+                && rights.requireRemote().supportsLz4();
     }
 
     @Override
@@ -788,57 +669,24 @@ public final class Session implements Link.Handler, SessionContext {
                 throw new AssertionError("a side channel sends before the remote peer is admitted: " + this);
             }
             awaitsDrain = true;
-            noteTraffic(true);
+            keepalive.onSent();
             link.send(frame, false);
         }
     }
 
-    // ---- keepalive
-
-    private void announcePowerProfile() {
-        out.addBackground(owner.isInBackground());
-
-        noteTraffic(true);
-    }
-
-    private Keepalive.IdleRole idleRole() {
-        if (!owner.isInBackground()) {
-            return in.isInBackground() ? Keepalive.IdleRole.FOLLOWER : Keepalive.IdleRole.NONE;
-        }
-        return !in.isInBackground() || link.isDialler() ? Keepalive.IdleRole.LEADER : Keepalive.IdleRole.FOLLOWER;
-    }
-
-    private void noteTraffic(boolean isSent) {
-        keepalive.onTraffic(isSent);
-        if (keepalive.isIdle() && !isEnded()) {
-            scheduleTick(keepalive.wake(nowMs()));
-        }
-    }
-
-    private void scheduleTick(long delayMs) {
-        if (tickTimer != null) {
-            tickTimer.cancel();
-        }
-        tickTimer =
-                host.env().timers().after(Math.min(delayMs, Math.max(1, remainingGrantMs())), () -> event(this::tick));
-    }
+    // ---- the tick
 
     /**
      * Runs every few seconds, or on the background tick: checks the link, frees an idle session's dictionaries, and
      * lets both directions start work that is due.
      */
-    private void tick() {
+    void tick() {
         if (handshake.isSkewCorrected()) {
             fail(FaultCode.STOPPING, "the session restarts with a corrected clock");
             return;
         }
         boolean isOpen = isOpen();
-        if (!areRightsCurrent()) {
-            keepalive.onFrameReceived(nowMs()); // the gate has paused the reading, so silence proves nothing
-        }
-        keepalive.stretchTo(in.keepaliveFactor());
-        Keepalive.Verdict verdict = keepalive.check(
-                nowMs(), !(phase instanceof Phase.Handshaking), wasEstablished(), isCrowded(), idleRole());
+        Keepalive.Verdict verdict = keepalive.check(!(phase instanceof Phase.Handshaking));
         if (isOpen && out.hasDictionaries() && out.size() == 0 && sender().isQuiet()) {
             out.resetDictionaries();
         }
@@ -855,11 +703,7 @@ public final class Session implements Link.Handler, SessionContext {
                 disconnect(cause);
             }
             case Keepalive.Alive(boolean needsPing, long nextCheckMs) -> {
-                int factor = Keepalive.factorFor(owner.sessionCount());
-                if (!owner.isInBackground() && keepalive.stretchTo(factor)) {
-                    out.addKeepaliveFactor(factor);
-                }
-                scheduleTick(nextCheckMs);
+                keepalive.scheduleNextCheck(nextCheckMs);
                 boolean hasSentCut = isOpen && sender().onTick();
                 if (needsPing && !hasSentCut) {
                     send(Message.Ping.request(nowMs()));
@@ -961,17 +805,13 @@ public final class Session implements Link.Handler, SessionContext {
         if (!isEnded()) {
             throw new AssertionError("a running session is released: " + this);
         }
-        if (tickTimer != null) {
-            tickTimer.cancel();
-        }
+        keepalive.cancelTick();
         if (wasOpened()) {
             sender().close();
             receiver().close();
             bases.close();
         }
-        if (gate != null) {
-            gate.close();
-        }
+        rights.close();
         sideChannels.close();
     }
 
@@ -980,7 +820,7 @@ public final class Session implements Link.Handler, SessionContext {
      * another program.
      */
     private Kind kindOfHandshakeTimeout() {
-        if (remote != null) {
+        if (remote() != null) {
             return Kind.OTHER;
         }
         return link.isDialler() && link.transport().equals("tcp") ? Kind.NOT_A_PEER : Kind.NO_RESPONSE;
@@ -1042,10 +882,11 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** Returns null before the remote peer's HELLO. */
     public @Nullable RemotePeer remote() {
-        return remote;
+        return rights.remote();
     }
 
     public boolean isWith(PeerKey peer) {
+        RemotePeer remote = remote();
         return remote != null && remote.peerKey().equals(peer);
     }
 
@@ -1091,6 +932,7 @@ public final class Session implements Link.Handler, SessionContext {
 
     /** Returns the remote peer's key, once it is known, and its address. For the log. */
     public String name() {
+        RemotePeer remote = remote();
         return (remote == null ? "" : remote.peerKey() + " at ") + link.remoteAddress();
     }
 

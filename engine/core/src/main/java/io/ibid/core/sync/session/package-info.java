@@ -2,7 +2,8 @@
  * One link to one remote peer.
  *
  * <p>{@link io.ibid.core.sync.session.Session} performs the {@code Handshake}, dispatches each message to its sender or
- * receiver, and detects a dead link with {@code Keepalive}. Side channels share its link. It reports the steps of its
+ * receiver, keeps the remote peer's login in {@code SessionRights}, and detects a dead link with
+ * {@code SessionKeepalive}. Side channels share its link. It reports the steps of its
  * life to a {@link io.ibid.core.sync.session.SessionHost}, which decides whatever concerns more than one session.
  */
 @NullMarked
