@@ -95,6 +95,20 @@ void Authenticator::logout(const std::function<void(Ditto &)> &cleanup) const {
     }
 }
 
+void Authenticator::remember(const std::string &secret) const {
+    database_->call("auth.remember", {{"secret", secret}});
+}
+
+void Authenticator::lock() const { database_->call("auth.lock"); }
+
+void Authenticator::switch_to(const std::string &user_id, const std::string &secret) const {
+    database_->call("auth.switchTo", {{"userID", user_id}, {"secret", secret}});
+}
+
+std::vector<std::string> Authenticator::get_remembered_users() const {
+    return database_->call("auth.rememberedUsers").get<std::vector<std::string>>();
+}
+
 AuthenticationStatus Authenticator::get_status() const { return status_from(database_->call("auth.status")); }
 
 std::shared_ptr<Observer> Authenticator::observe_status(std::function<void(AuthenticationStatus)> callback) const {

@@ -282,6 +282,14 @@ private:
             set_expiration_handler(command, ditto);
         } else if (op == "logout") {
             auth_of(ditto).logout();
+        } else if (op == "remember") {
+            auth_of(ditto).remember(command.at("secret").get<std::string>());
+        } else if (op == "lock") {
+            auth_of(ditto).lock();
+        } else if (op == "switchTo") {
+            auth_of(ditto).switch_to(command.at("user").get<std::string>(), command.at("secret").get<std::string>());
+        } else if (op == "remembered") {
+            return {{"users", auth_of(ditto).get_remembered_users()}};
         } else if (op == "status") {
             const auto auth = ditto.get_auth();
             const AuthenticationStatus status = auth ? auth->get_status() : AuthenticationStatus();

@@ -188,6 +188,10 @@ internal sealed class Command(JsonElement fields)
             case "login": return new JsonObject { ["clientInfo"] = await Database.Auth!.LoginAsync(this["token"], this["provider"]) };
             case "onExpiration": SetExpirationHandler(); break;
             case "logout": Database.Auth!.Logout(); break;
+            case "remember": await Database.Auth!.RememberAsync(this["secret"]); break;
+            case "lock": Database.Auth!.Lock(); break;
+            case "switchTo": await Database.Auth!.SwitchToAsync(this["user"], this["secret"]); break;
+            case "remembered": return new JsonObject { ["users"] = new JsonArray([.. Database.Auth!.RememberedUsers.Select(user => (JsonNode)user)]) };
             case "status": return new JsonObject { ["userID"] = Database.Auth?.Status.UserId, ["isSyncActive"] = Database.Sync.IsActive };
             case "attach":
                 var attachment = await Database.Store.NewAttachmentAsync(this["path"], Metadata());

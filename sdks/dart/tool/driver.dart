@@ -138,6 +138,14 @@ Future<Object?> _run(_Command command, Transaction? transaction) async {
       await _handleExpiration(command);
     case 'logout':
       await command.ditto.auth.logout();
+    case 'remember':
+      await command.ditto.auth.remember(command.get('secret'));
+    case 'lock':
+      await command.ditto.auth.lock();
+    case 'switchTo':
+      await command.ditto.auth.switchTo(command.get('user'), command.get('secret'));
+    case 'remembered':
+      return {'users': await command.ditto.auth.rememberedUsers()};
     case 'status':
       final ditto = command.ditto;
       final hasServer = ditto.config.connect is DittoConfigConnectServer;

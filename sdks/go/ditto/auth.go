@@ -83,6 +83,28 @@ func (a *Authenticator) Logout(cleanup ...func(*Ditto)) error {
 	return nil
 }
 
+// Remember keeps the present login and its renewals under a PIN or key, so that its user can return by
+// [Authenticator.SwitchTo].
+func (a *Authenticator) Remember(secret string) error {
+	return a.ditto.client.do("auth.remember", fields{"secret": secret})
+}
+
+// Lock works like [Authenticator.Logout], but keeps the user's remembered login.
+func (a *Authenticator) Lock() error {
+	return a.ditto.client.do("auth.lock", nil)
+}
+
+// SwitchTo changes to a remembered user, without the server. Start sync again if a lock has stopped it. The tenth wrong
+// secret in a row erases the login.
+func (a *Authenticator) SwitchTo(userID, secret string) error {
+	return a.ditto.client.do("auth.switchTo", fields{"userID": userID, "secret": secret})
+}
+
+// RememberedUsers returns the users to whom [Authenticator.SwitchTo] can change, in ascending order.
+func (a *Authenticator) RememberedUsers() ([]string, error) {
+	return call[[]string](context.Background(), a.ditto.client, "auth.rememberedUsers", nil)
+}
+
 // Status tells who is logged in.
 func (a *Authenticator) Status() AuthenticationStatus {
 	return get[AuthenticationStatus](a.ditto.client, "auth.status")

@@ -153,6 +153,17 @@ export class Authenticator {
   async logout(cleanup?: (ditto: Ditto) => unknown): Promise<void> {
     requireOptionalFunction(cleanup, 'The argument of logout');
     this.#requireServer('log out');
+    await this.#leave('auth.logout');
+    await cleanup?.(this.#ditto);
+  }
+
+  /** Works like {@link logout}, but keeps the user's {@link remember remembered} login. */
+  async lock(): Promise<void> {
+    this.#requireServer('lock');
+    await this.#leave('auth.lock');
+  }
+
+  async #leave(method: string): Promise<void> {
     this.#ditto.sync.stop();
     const saves = this.#ditto.store.whenSavesEnded();
     if (saves) {
@@ -160,8 +171,35 @@ export class Authenticator {
     }
     // The epoch ends before the request, so that no draft saves behind it.
     this.epochs.onLogout();
-    await this.#connection.request('auth.logout', { removesHandlers: true, ...this.#logouts.stamp() });
-    await cleanup?.(this.#ditto);
+    await this.#connection.request(method, { removesHandlers: true, ...this.#logouts.stamp() });
+  }
+
+  /** Remembers the present login and its renewals under a PIN or key, so that its user can return by {@link switchTo}. */
+  async remember(secret: string): Promise<void> {
+    this.#requireServer('remember a login');
+    // A new leader gets this request again, and another user may have come by then.
+    await this.#connection.request('auth.remember', { secret, userID: this.userID, ...this.#logouts.stamp() });
+  }
+
+  /**
+   * Changes to a remembered user in all tabs, without the server, and resolves once statements see only what that user may see. Start sync again
+   * if a lock has stopped it.
+   * @throws DittoError `authentication/failed-to-authenticate` if the user is not among the {@link rememberedUsers}, or the secret is wrong. The
+   *   tenth wrong secret in a row erases the login
+   */
+  async switchTo(userID: string, secret: string): Promise<void> {
+    this.#requireServer('switch users');
+    // The saves belong to the present user, and a lock that waits for them must not overtake this call.
+    const saves = this.#ditto.store.whenSavesEnded();
+    if (saves) {
+      await saves;
+    }
+    await this.#connection.request('auth.switchTo', { userID, secret, ...this.#logouts.stamp() });
+  }
+
+  /** Resolves with the users to whom {@link switchTo} can change, in ascending order. */
+  async rememberedUsers(): Promise<string[]> {
+    return this.loginSupported ? this.#connection.request<string[]>('auth.rememberedUsers') : [];
   }
 
   /**

@@ -212,6 +212,18 @@ class Command:
     async def op_logout(self) -> None:
         await self.ditto.auth.logout()
 
+    async def op_remember(self) -> None:
+        await self.ditto.auth.remember(self["secret"])
+
+    async def op_lock(self) -> None:
+        await self.ditto.auth.lock()
+
+    async def op_switch_to(self) -> None:
+        await self.ditto.auth.switch_to(self["user"], self["secret"])
+
+    async def op_remembered(self) -> object:
+        return {"users": self.ditto.auth.remembered_users}
+
     async def op_status(self) -> object:
         user = self.ditto.auth.status.user_id if self.ditto.config.connect.url else None
         return {"userID": user, "isSyncActive": self.ditto.sync.is_active}

@@ -218,6 +218,10 @@ impl Command {
                 calls: AtomicUsize::new(0),
             }),
             "logout" => self.auth()?.logout(drop)?,
+            "remember" => self.auth()?.remember(self.text("secret")).await?,
+            "lock" => self.auth()?.lock()?,
+            "switchTo" => self.auth()?.switch_to(self.text("user"), self.text("secret")).await?,
+            "remembered" => return Ok(json!({"users": self.auth()?.remembered_users()?})),
             "status" => {
                 let user = self.ditto().auth().and_then(|auth| auth.user_id());
                 return Ok(json!({"userID": user, "isSyncActive": self.ditto().sync().is_active()}));

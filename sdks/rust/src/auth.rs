@@ -119,6 +119,29 @@ impl DittoAuthenticator {
         Ok(cleanup(Ditto::borrowed(self.0.clone())))
     }
 
+    /// Remembers the present login and its renewals under a PIN or key, so that its user can return by
+    /// [`Self::switch_to`].
+    pub async fn remember(&self, secret: &str) -> Result<()> {
+        self.0.client.request(c"auth.remember", Fields::new().with("secret", secret)).await.map(drop)
+    }
+
+    /// Works like [`Self::logout`], but keeps the user's remembered login.
+    pub fn lock(&self) -> Result<()> {
+        self.0.client.call(c"auth.lock", NONE).map(drop)
+    }
+
+    /// Changes to a remembered user, without the server. Start sync again if a lock has stopped it. The tenth wrong
+    /// secret in a row erases the login.
+    pub async fn switch_to(&self, user_id: &str, secret: &str) -> Result<()> {
+        let arguments = Fields::new().with("userID", user_id).with("secret", secret);
+        self.0.client.request(c"auth.switchTo", arguments).await.map(drop)
+    }
+
+    /// The users to whom [`Self::switch_to`] can change, in ascending order.
+    pub fn remembered_users(&self) -> Result<Vec<String>> {
+        self.0.client.call(c"auth.rememberedUsers", NONE)?.decode()
+    }
+
     /// Who is logged in.
     pub fn status(&self) -> AuthenticationStatus {
         let status = self.0.client.call(c"auth.status", NONE).and_then(|reply| reply.decode());

@@ -9,6 +9,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 namespace ditto {
 
@@ -63,6 +64,19 @@ public:
 
     /// Stops sync, discards the login, and then runs `cleanup`. Documents and undelivered work stay.
     void logout(const std::function<void(Ditto &)> &cleanup = nullptr) const;
+
+    /// Remembers the present login and its renewals under a PIN or key, so that its user can return by `switch_to`.
+    void remember(const std::string &secret) const;
+
+    /// Works like `logout`, but keeps the user's remembered login.
+    void lock() const;
+
+    /// Changes to a remembered user, without the server, and blocks until that login is in effect. Start sync again if
+    /// a lock has stopped it. A wrong secret throws, and the tenth in a row erases the login.
+    void switch_to(const std::string &user_id, const std::string &secret) const;
+
+    /// Returns the users to whom `switch_to` can change, in ascending order.
+    std::vector<std::string> get_remembered_users() const;
 
     /// Returns who is logged in.
     AuthenticationStatus get_status() const;

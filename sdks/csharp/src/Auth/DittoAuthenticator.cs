@@ -47,6 +47,9 @@ public sealed class DittoAuthenticator
     /// <summary>Who is logged in.</summary>
     public DittoAuthenticationStatus Status => StatusOf(client.Call("auth.status"));
 
+    /// <summary>The users to whom <see cref="SwitchToAsync"/> can change, in ascending order.</summary>
+    public IReadOnlyList<string> RememberedUsers => ((List<object?>)client.Call("auth.rememberedUsers")!).ConvertAll(user => (string)user!);
+
     /// <summary>Logs in, and returns the provider's JSON for the app, if there is any. A cancelled login may still succeed.</summary>
     /// <exception cref="DittoAuthenticationException">The token is rejected, or the server is out of reach.</exception>
     public async Task<string?> LoginAsync(string token, string provider, CancellationToken cancellationToken = default)
@@ -75,6 +78,18 @@ public sealed class DittoAuthenticator
         ditto.Sync.StopBy("auth.logout");
         cleanupAction?.Invoke(ditto);
     }
+
+    /// <summary>Remembers the present login and its renewals under a PIN or key, so that its user can return by <see cref="SwitchToAsync"/>.</summary>
+    public Task RememberAsync(string secret, CancellationToken cancellationToken = default) =>
+        client.SendAsync("auth.remember", cancellationToken, ("secret", secret)).AsTask();
+
+    /// <summary>Works like <see cref="Logout"/>, but keeps the user's remembered login.</summary>
+    public void Lock() => ditto.Sync.StopBy("auth.lock");
+
+    /// <summary>Changes to a remembered user, without the server. Start sync again if a lock has stopped it. A cancelled switch may still succeed.</summary>
+    /// <exception cref="DittoAuthenticationException">The user is not remembered, or the secret is wrong. The tenth in a row erases the login.</exception>
+    public Task SwitchToAsync(string userId, string secret, CancellationToken cancellationToken = default) =>
+        client.SendAsync("auth.switchTo", cancellationToken, ("userID", userId), ("secret", secret)).AsTask();
 
     /// <summary>Reports the status, and then each change.</summary>
     public IDittoObserver ObserveStatus(Action<DittoAuthenticationStatus> callback)

@@ -44,8 +44,26 @@ final class Authenticator {
       AuthResponse._((await _ditto._queue.send('auth.login', {'token': token, 'provider': provider}))! as Fields);
 
   /// Stops sync, and discards the login. The documents and the expiration handler stay.
-  Future<void> logout() async => _ditto._settings.save(
-    'auth.logout',
+  Future<void> logout() => _leave('auth.logout');
+
+  /// Remembers the present login and its renewals under a PIN or key, so that its user can return by [switchTo].
+  Future<void> remember(String secret) async => _ditto._settings.save('auth.remember', {'secret': secret});
+
+  /// Works like [logout], but keeps the user's remembered login.
+  Future<void> lock() => _leave('auth.lock');
+
+  /// Changes to a remembered user, without the server. Start sync again if a lock has stopped it.
+  ///
+  /// A wrong secret throws, and the tenth in a row erases the login.
+  Future<void> switchTo(String userID, String secret) async =>
+      _ditto._settings.save('auth.switchTo', {'userID': userID, 'secret': secret});
+
+  /// Returns the users to whom [switchTo] can change, in ascending order.
+  Future<List<String>> rememberedUsers() async =>
+      List.from((await _ditto._queue.send('auth.rememberedUsers', const {}))! as List<Object?>);
+
+  Future<void> _leave(String method) async => _ditto._settings.save(
+    method,
     const {},
     effects: {
       'sync.isActive': false,

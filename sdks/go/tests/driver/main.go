@@ -36,6 +36,7 @@ type command struct {
 	Commit      uint64
 
 	Token, Provider string
+	User, Secret    string
 	Tokens          []string
 
 	Path, Field, Name string

@@ -107,6 +107,15 @@ func (c command) runOn(db *ditto.Ditto, transaction *ditto.Transaction) (any, er
 		return nil, db.Auth().SetExpirationHandler(c.expirationHandler())
 	case "logout":
 		return nil, db.Auth().Logout()
+	case "remember":
+		return nil, db.Auth().Remember(c.Secret)
+	case "lock":
+		return nil, db.Auth().Lock()
+	case "switchTo":
+		return nil, db.Auth().SwitchTo(c.User, c.Secret)
+	case "remembered":
+		users, err := db.Auth().RememberedUsers()
+		return object{"users": users}, err
 	case "status":
 		var userID string
 		if auth := db.Auth(); auth != nil {

@@ -170,6 +170,10 @@ const commands = {
     });
   },
   logout: (_, { auth }) => auth.logout(),
+  remember: ({ secret }, { auth }) => auth.remember(secret),
+  lock: (_, { auth }) => auth.lock(),
+  switchTo: ({ user, secret }, { auth }) => auth.switchTo(user, secret),
+  remembered: async (_, { auth }) => ({ users: await auth.rememberedUsers() }),
   status: (_, { auth, sync }) => ({ userID: auth.status.userID, isSyncActive: sync.isActive }),
   async attach({ id, path, metadata }, { store }) {
     const attachment = await store.newAttachment(path, metadata);

@@ -85,6 +85,26 @@ class Authenticator(SnakeCaseProperties):
         """Stops sync, and discards the login. The documents stay, and so does undelivered work."""
         return self._queue.send("auth.logout", ignore)
 
+    def remember(self, secret: str) -> Pending[None]:
+        """Remembers the present login and its renewals under a PIN or key, so that `switch_to` can return to it."""
+        return self._queue.send("auth.remember", ignore, secret=secret)
+
+    def lock(self) -> Pending[None]:
+        """Works like `logout`, but keeps the user's remembered login."""
+        return self._queue.send("auth.lock", ignore)
+
+    def switch_to(self, user_id: str, secret: str) -> Pending[None]:
+        """Changes to a remembered user, without the server. Start sync again if a lock has stopped it.
+
+        A failure is an `AuthenticationError`. The tenth wrong secret in a row erases the login.
+        """
+        return self._queue.send("auth.switchTo", ignore, userID=user_id, secret=secret)
+
+    @property
+    def remembered_users(self) -> list[str]:
+        """The users to whom `switch_to` can change, in ascending order."""
+        return list(self._queue.call("auth.rememberedUsers"))
+
 
 def _status_of(fields: dict[str, Any]) -> AuthenticationStatus:
     return AuthenticationStatus(fields["isAuthenticated"], fields.get("userID"))

@@ -73,6 +73,14 @@ extension Driver {
         case "login": return ["clientInfo": .optional(try await login(ditto, command["token"], command))]
         case "onExpiration": try handleExpiration(command, ditto)
         case "logout": try require(ditto.auth, "server").logout()
+        case "remember": try await require(ditto.auth, "server").remember(secret: command["secret"].text)
+        case "lock": try require(ditto.auth, "server").lock()
+        case "switchTo":
+            try await require(ditto.auth, "server")
+                .switchTo(userID: command["user"].text, secret: command["secret"].text)
+        case "remembered":
+            let users = try require(ditto.auth, "server").rememberedUsers
+            return ["users": .array(users.map { .text($0) })]
         case "status":
             return ["userID": .optional(ditto.auth?.status.userID), "isSyncActive": .bool(ditto.sync.isActive)]
         case "attach":

@@ -620,6 +620,32 @@
     - awaitSynced: $later.commit
     - {onServer: SELECT * FROM lou ORDER BY _id, ok: {rows: [{_id: before}, {_id: later}]}}
 
+- name: remembered users switch by their secrets, and a logout erases only the own login
+  steps:
+    - {open: till, url: $url, caFile: $caFile}
+    - onExpiration: []
+    - {remember: "1111", error: authentication/failed-to-authenticate}
+    - login: manager
+    - remember: "1111"
+    - login: lou
+    - remember: "2222"
+    - sync: true
+    - {lock: null}
+    - {status: null, ok: {userID: null, isSyncActive: false}}
+    - {remembered: null, ok: {users: [lou, manager]}}
+    - {execute: "INSERT INTO switches DOCUMENTS ({'_id': 'locked'})", error: query/permission-denied}
+    - {switchTo: manager, secret: "2222", error: authentication/failed-to-authenticate, message: "attempts left: 9"}
+    - {switchTo: manager, secret: "1111"}
+    - {status: null, ok: {userID: manager, isSyncActive: false}}
+    - {execute: "INSERT INTO switches DOCUMENTS ({'_id': 'offline'})", as: offline}
+    - sync: true
+    - awaitSynced: $offline.commit
+    - {switchTo: lou, secret: "2222"}
+    - {status: null, ok: {userID: lou, isSyncActive: true}}
+    - {logout: null}
+    - {remembered: null, ok: {users: [manager]}}
+    - {switchTo: lou, secret: "2222", error: authentication/failed-to-authenticate}
+
 - name: permissions limit what arrives, and a refused write is listed until the app gives it up
   steps:
     - {onServer: "INSERT INTO orders DOCUMENTS ({'_id': {'shop': 'south'}}), ({'_id': {'shop': 'north'}})"}

@@ -116,6 +116,23 @@ public final class DittoAuthenticator: Sendable {
         if let ditto = owner.value.ditto { cleanup?(ditto) }
     }
 
+    /// The users to whom `switchTo` can change, in ascending order.
+    public var rememberedUsers: [String] { client.get("auth.rememberedUsers") ?? [] }
+
+    /// Remembers the present login and its renewals under a PIN or key, so that its user can return by `switchTo`.
+    public func remember(secret: String) async throws {
+        try await client.send("auth.remember", ["secret": secret])
+    }
+
+    /// Works like `logout`, but keeps the user's remembered login.
+    public func lock() throws { try client.call("auth.lock") }
+
+    /// Changes to a remembered user, without the server. Start sync again if a lock has stopped it. A wrong secret
+    /// throws, and the tenth in a row erases the login.
+    public func switchTo(userID: String, secret: String) async throws {
+        try await client.send("auth.switchTo", ["userID": userID, "secret": secret])
+    }
+
     /// Calls the handler on the main queue with the status, and again after each change.
     public func observeStatus(_ handler: @escaping @MainActor (DittoAuthenticationStatus) -> Void) -> DittoObserver {
         DittoObserver(client, "auth.observe", on: .main, backlog: DittoObserver.many, handler: onMain(handler))

@@ -66,6 +66,32 @@ class DittoAuthenticator internal constructor(
         cleanupFn?.invoke(ditto)
     }
 
+    /** The users to whom [switchTo] can change, in ascending order. */
+    val rememberedUsers: List<String> get() = delegate.rememberedUsers
+
+    /** Remembers the present login and its renewals under a PIN or key, so that its user can return by [switchTo]. */
+    suspend fun remember(secret: String) {
+        bridge.await { delegate.remember(secret) }
+    }
+
+    /** Works like [logout], but keeps the user's remembered login. */
+    fun lock() {
+        bridge.checkOpen()
+        bridge.afterQueue { delegate.lock() }
+        statuses.refresh()
+    }
+
+    /**
+     * Changes to a remembered user, without the server. Start sync again if a lock has stopped it.
+     *
+     * @throws DittoException.AuthenticationException if the user is not among the [rememberedUsers], or the secret is wrong. The tenth wrong
+     *   secret in a row erases the login
+     */
+    suspend fun switchTo(userId: String, secret: String) {
+        bridge.await { delegate.switchTo(userId, secret) }
+        statuses.refresh()
+    }
+
     /** Polls only while it is collected, and yet never has a stale value. `stateIn` offers only one of the two. */
     @OptIn(ExperimentalForInheritanceCoroutinesApi::class)
     private inner class Statuses : StateFlow<DittoAuthenticationStatus> {

@@ -132,6 +132,10 @@ private class Driver : AutoCloseable {
         "login" -> mapOf("clientInfo" to ditto.auth!!.login(request.text("token"), request.text("provider")))
         "onExpiration" -> onExpiration(request, ditto.auth!!)
         "logout" -> ditto.auth!!.logout()
+        "remember" -> ditto.auth!!.remember(request.text("secret"))
+        "lock" -> ditto.auth!!.lock()
+        "switchTo" -> ditto.auth!!.switchTo(request.text("user"), request.text("secret"))
+        "remembered" -> mapOf("users" to ditto.auth!!.rememberedUsers)
         "status" -> mapOf("userID" to ditto.auth?.status?.userId, "isSyncActive" to ditto.sync.isActive)
         "attach" -> {
             val attachment = ditto.store.newAttachment(request.text("path"), request.metadata())

@@ -41,6 +41,8 @@ final class ScenarioRun {
             entry("awaitSynced", "commit"),
             entry("login", "token"),
             entry("onExpiration", "tokens"),
+            entry("remember", "secret"),
+            entry("switchTo", "user"),
             entry("attach", "path"),
             entry("fetch", "query"),
             entry("describe", "name"),

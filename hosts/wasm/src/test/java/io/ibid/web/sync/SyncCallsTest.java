@@ -165,6 +165,24 @@ class SyncCallsTest {
     }
 
     @Test
+    void all_pages_follow_a_lock_and_a_switch_but_no_switch_from_before_the_lock() {
+        logIn("ann");
+        call("a", "auth.remember", "{'secret': '1111'}").reply();
+        Sent status = call("b", "auth.observe", "{}");
+        Sent logouts = call("b", "page.logouts", "{}");
+        start("b");
+
+        call("a", "auth.lock", "{'sinceMs': 50, 'seenLogoutMs': 0}").reply();
+        assertThat(logouts.events()).containsExactly(logout(0, null), logout(50, Long.MAX_VALUE));
+        call("c", "auth.switchTo", "{'userID': 'ann', 'secret': '1111', 'sinceMs': 49, 'seenLogoutMs': 0}");
+        assertThat(call("a", "auth.status", "{}").reply()).isEqualTo(status(null));
+
+        call("a", "auth.switchTo", "{'userID': 'ann', 'secret': '1111', 'sinceMs': 51, 'seenLogoutMs': 50}")
+                .reply();
+        assertThat(status.events()).containsExactly(status("ann"), status(null), status("ann"));
+    }
+
+    @Test
     void the_status_shows_a_login_its_expiry_and_a_logout_without_waiting_for_a_periodic_check() {
         Sent status = call("b", "auth.observe", "{}");
         beginLogin();

@@ -174,6 +174,7 @@ final class JavaDriver {
                 }
                 yield object("clientInfo", result.clientInfoJson());
             }
+            case "remembered" -> object("users", ditto.getAuth().getRememberedUsers());
             case "status" ->
                 object(
                         "userID",
@@ -231,6 +232,9 @@ final class JavaDriver {
             case "awaitSynced" -> join(ditto.getSync().whenSyncedToServer(command.number("commit")));
             case "onExpiration" -> onExpiration(ditto, command);
             case "logout" -> ditto.getAuth().logout();
+            case "remember" -> join(ditto.getAuth().remember(command.text("secret")));
+            case "lock" -> ditto.getAuth().lock();
+            case "switchTo" -> join(ditto.getAuth().switchTo(command.text("user"), command.text("secret")));
             case "fetch" -> {
                 var token = first(ditto, command.text("query")).getValue().get(command.text("field"));
                 keep(command, ditto.store.fetchAttachment(token.asAttachmentToken(), event -> report(command, event)));
