@@ -33,6 +33,7 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Disk;
+import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
@@ -82,6 +83,15 @@ class BlobDeliveryTest {
         /** A device that is set up for a server and has no connection. */
         SimulatedPeer device(Permissions permissions) {
             SimulatedPeer device = lab.peer(false);
+            logIn(device, "a", permissions);
+            start(device);
+            return device;
+        }
+
+        /** Returns a device on which a former user's work waits for a login that may write it. */
+        SimulatedPeer deviceWithoutPermits(Permissions permissions) {
+            SimulatedPeer device = lab.peer(false);
+            device.capabilities = OptionalCapabilities.WITHOUT_PERMITS;
             logIn(device, "a", permissions);
             start(device);
             return device;
@@ -366,7 +376,7 @@ class BlobDeliveryTest {
     void a_photo_whose_token_the_server_has_does_not_wait_for_a_later_change_that_cannot_be_sent(
             String editor, boolean isHiddenByLogin) {
         Fixture fixture = new Fixture(Lab.slow(100_000));
-        SimulatedPeer till = fixture.device(Shops.of("north"));
+        SimulatedPeer till = fixture.deviceWithoutPermits(Shops.of("north"));
         Blob photo = fixture.photos.share(till, "north/1", bytes(PHOTO_BYTES));
         fixture.connect(till, fixture.server);
         fixture.lab.run(2_000);
@@ -389,7 +399,7 @@ class BlobDeliveryTest {
     @Test
     void a_photo_that_no_login_may_send_waits_for_its_author_or_goes_when_it_is_given_up() {
         Fixture fixture = new Fixture();
-        SimulatedPeer till = fixture.device(Shops.of("north"));
+        SimulatedPeer till = fixture.deviceWithoutPermits(Shops.of("north"));
         Blob kept = fixture.photos.share(till, "north/1", bytes(100));
         Blob givenUp = fixture.photos.share(till, "north/2", bytes(PHOTO_BYTES));
         fixture.logIn(till, "b", Shops.of("south"));
