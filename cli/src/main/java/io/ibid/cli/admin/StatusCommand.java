@@ -82,17 +82,15 @@ public final class StatusCommand implements Callable<Integer> {
                     .put("collections", new Value.Array(collections(client)))
                     .put("peers", array(client.rows("SELECT * FROM system:sync_peers")))
                     .put("subscriptions", array(client.rows("SELECT * FROM system:sync_subscriptions")))
-                    .put("degradations", array(rowsIfKnown(client, "sync_degradations")))
+                    .put("degradations", array(client.rows("SELECT * FROM system:sync_degradations")))
                     .put("undelivered", array(undelivered(client)))
-                    .put("unsyncedEvictions", array(rowsIfKnown(client, "unsynced_evictions")));
-            if (client.hasSystemCollection("undelivered_by_device")) {
-                status.put("undeliveredByDevice", array(client.rows("SELECT * FROM system:undelivered_by_device")));
-            }
-            if (client.hasSystemCollection("missing_attachments")) {
-                String count = "SELECT " + UNDECLARED + "COUNT(*) AS contents FROM system:missing_attachments";
-                status.put("missingAttachments", field(client.rows(count).getFirst(), "contents"));
-            }
-            List<Value.Struct> radios = rowsIfKnown(client, "transports_info").stream()
+                    .put("unsyncedEvictions", array(client.rows("SELECT * FROM system:unsynced_evictions")));
+            ServerCollection.UNDELIVERED_BY_DEVICE
+                    .read(client)
+                    .ifPresent(rows -> status.put("undeliveredByDevice", array(rows)));
+            String count = "SELECT " + UNDECLARED + "COUNT(*) AS contents FROM system:missing_attachments";
+            status.put("missingAttachments", field(client.rows(count).getFirst(), "contents"));
+            List<Value.Struct> radios = client.rows("SELECT * FROM system:transports_info").stream()
                     .filter(row -> row.get("_id") instanceof Value.Text(String id) && RadioKind.isRadio(id))
                     .toList();
             status.put("radios", radios.isEmpty() ? Value.MISSING : array(radios));
@@ -226,12 +224,9 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private static List<Value.Struct> undelivered(StatementClient client) {
-
-        return client.hasSystemCollection("undelivered")
-                ? client.rows(
-                        "SELECT `collection`, kind, state, reason, user_id, COUNT(*) AS count, SUM(bytes) AS bytes FROM system:undelivered"
-                                + " GROUP BY `collection`, kind, state, reason, user_id")
-                : List.of();
+        return client.rows(
+                "SELECT `collection`, kind, state, reason, user_id, COUNT(*) AS count, SUM(bytes) AS bytes FROM system:undelivered"
+                        + " GROUP BY `collection`, kind, state, reason, user_id");
     }
 
     private static void printUndelivered(PrintWriter out, List<Value.Struct> rows) {
@@ -381,10 +376,6 @@ public final class StatusCommand implements Callable<Integer> {
     private static Value bytes(Value value) {
         Value amount = field(value, "bytes") instanceof Value.Int inside ? inside : value;
         return amount instanceof Value.Int number ? Value.of(Count.bytes(number.value())) : value;
-    }
-
-    private static List<Value.Struct> rowsIfKnown(StatementClient client, String name) {
-        return client.hasSystemCollection(name) ? client.rows("SELECT * FROM system:" + name) : List.of();
     }
 
     private static Value array(List<Value.Struct> rows) {

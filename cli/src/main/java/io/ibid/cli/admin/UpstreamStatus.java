@@ -10,8 +10,7 @@ import java.util.stream.Collectors;
 /** The rows of {@code system:upstream}, as {@code status} and {@code doctor} show them. Only a regional server has any. */
 record UpstreamStatus(List<Value.Struct> links) {
     static UpstreamStatus read(StatementClient client) {
-        return new UpstreamStatus(
-                client.hasSystemCollection("upstream") ? client.rows("SELECT * FROM system:upstream") : List.of());
+        return new UpstreamStatus(ServerCollection.UPSTREAM.read(client).orElse(List.of()));
     }
 
     Value toValue() {

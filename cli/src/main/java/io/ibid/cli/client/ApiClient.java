@@ -8,8 +8,10 @@ import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.stream.ForwardProxy;
 import io.ibid.peer.transport.tls.TrustedCertificates;
+import io.ibid.runtime.version.Release;
 import io.ibid.transfer.client.Cancellation;
 import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.Printable;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,6 +54,9 @@ public final class ApiClient implements AutoCloseable {
     private final @Nullable String apiKey;
     private final @Nullable Path ca;
 
+    /** Whether the next request first asks for the server's version. */
+    private volatile boolean mustCheckRelease;
+
     /** Creates a client that trusts the system's CAs. */
     public ApiClient(String url, @Nullable String database, @Nullable String apiKey) {
         this(url, database, apiKey, null);
@@ -74,6 +79,12 @@ public final class ApiClient implements AutoCloseable {
             client.sslContext(TrustedCertificates.read(ca).context());
         }
         this.http = client.build();
+    }
+
+    /** Makes this client reject a server or peer of an unsupported release, before it sends its first request. */
+    public ApiClient requiringSupportedRelease() {
+        mustCheckRelease = true;
+        return this;
     }
 
     private static URI base(String url, @Nullable String database) {
@@ -157,10 +168,15 @@ public final class ApiClient implements AutoCloseable {
      * query. The request is retried while a cluster responds that it is unavailable and has changed nothing.
      */
     public HttpResponse<InputStream> send(HttpRequest.Builder request, Cancellation cancellation) {
-        if (apiKey != null) {
-            request.header("Authorization", "Bearer " + apiKey);
+        if (mustCheckRelease) {
+            HttpResponse<InputStream> whoAmI = sendAfter(0, authorized(request("whoami")), cancellation);
+            if (whoAmI.statusCode() == 401) {
+                return whoAmI; // the request would fail alike, and the server would count two wrong keys
+            }
+            requireSupportedRelease(whoAmI);
+            mustCheckRelease = false;
         }
-        HttpRequest built = request.build();
+        HttpRequest built = authorized(request);
         boolean isRepeatable =
                 built.bodyPublisher().map(body -> body.contentLength() >= 0).orElse(true);
         long startNs = System.nanoTime();
@@ -172,6 +188,33 @@ public final class ApiClient implements AutoCloseable {
             response = sendAfter(RETRY_PAUSE_MS, built, cancellation);
         }
         return response;
+    }
+
+    private HttpRequest authorized(HttpRequest.Builder request) {
+        if (apiKey != null) {
+            request.header("Authorization", "Bearer " + apiKey);
+        }
+        return request.build();
+    }
+
+    private void requireSupportedRelease(HttpResponse<InputStream> whoAmI) {
+        String version = versionIn(whoAmI);
+        if (version != null && !Release.isSupported(version)) {
+            throw CommandFailure.failure(origin() + " runs Ibid " + Printable.line(version)
+                    + ", and this command needs 0.6.0 or later; upgrade it, or use the ibid command of its release");
+        }
+    }
+
+    /** Returns null if the response names no version. The request that follows then reports what is wrong. */
+    private static @Nullable String versionIn(HttpResponse<InputStream> whoAmI) {
+        try (InputStream body = whoAmI.body()) {
+            return Json.parse(body.readNBytes(PROBLEM_BYTES_MAX)) instanceof Value.Struct self
+                            && self.get("version") instanceof Value.Text(String version)
+                    ? version
+                    : null;
+        } catch (IOException | MalformedException unreadable) {
+            return null;
+        }
     }
 
     /** Returns whether the response is {@code cluster/unavailable}. The body can still be read afterwards. */

@@ -29,15 +29,6 @@ public interface StatementClient extends DatabaseClient, AutoCloseable {
         return rows;
     }
 
-    /**
-     * Returns whether a system collection exists, which it may not on a server of an older version. The name omits
-     * {@code system:}.
-     */
-    default boolean hasSystemCollection(String name) {
-        return !rows("SELECT _id FROM system:all_collections WHERE _id = 'system:" + name + "'")
-                .isEmpty();
-    }
-
     /** Returns the schema under which the statements run, as far as this client may read its collections. */
     DeclaredSchema schema(Cancellation cancellation);
 

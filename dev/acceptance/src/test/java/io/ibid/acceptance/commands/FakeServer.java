@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.version.Release;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,6 +21,7 @@ final class FakeServer implements AutoCloseable {
     private final HttpServer http;
     final List<Value.Struct> requests = new CopyOnWriteArrayList<>();
     final List<String> paths = new CopyOnWriteArrayList<>();
+    volatile String version = Release.VERSION;
     volatile int status = 200;
     volatile String body = envelope("select", "", "");
 
@@ -42,12 +44,14 @@ final class FakeServer implements AutoCloseable {
 
     private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
-            if (exchange.getRequestURI().getPath().endsWith("/schema")) {
-                exchange.sendResponseHeaders(200, 2);
-                exchange.getResponseBody().write("{}".getBytes(StandardCharsets.UTF_8));
+            String path = exchange.getRequestURI().getPath();
+            if (path.endsWith("/schema") || path.endsWith("/whoami")) {
+                String description = path.endsWith("/schema") ? "{}" : "{\"version\":\"" + version + "\"}";
+                exchange.sendResponseHeaders(200, description.length());
+                exchange.getResponseBody().write(description.getBytes(StandardCharsets.UTF_8));
                 return;
             }
-            paths.add(exchange.getRequestURI().getPath());
+            paths.add(path);
             requests.add((Value.Struct) Json.parse(exchange.getRequestBody().readAllBytes()));
             boolean isAllowed = Objects.equals(exchange.getRequestHeaders().getFirst("Authorization"), "Bearer " + KEY);
             byte[] reply = (isAllowed ? body : failure("no such key")).getBytes(StandardCharsets.UTF_8);

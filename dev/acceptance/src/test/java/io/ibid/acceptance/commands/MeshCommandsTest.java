@@ -71,6 +71,7 @@ class MeshCommandsTest {
         assertThat(err.toString()).contains("rejected the API key");
         assertThat(run("doctor", "no url")).isEqualTo(2);
         try (FakeServer old = new FakeServer()) {
+            old.version = "0.5.0";
             assertThat(Main.run(
                             new PrintWriter(out),
                             new PrintWriter(err),
@@ -80,7 +81,7 @@ class MeshCommandsTest {
                             "--api-key",
                             FakeServer.KEY))
                     .isEqualTo(3);
-            assertThat(err.toString()).contains("without a diagnosis");
+            assertThat(err.toString()).contains("runs Ibid 0.5.0", "needs 0.6.0 or later");
         }
     }
 

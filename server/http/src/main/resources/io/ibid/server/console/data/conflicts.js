@@ -33,13 +33,10 @@ async function loadKnownAuthors(authors, signal) {
   return { names, nodes };
 }
 
-/** Zeroes the last four bytes of an author id. Releases up to 0.3.0 report these bytes, and later ones show zeros. */
-const withoutOpening = (author) => String(author).slice(0, 24).padEnd(32, '0');
-
 /** Queries the devices behind relays for their author ids, which only they know. */
 async function askRelayedAuthors(nodes, signal) {
   const { result } = await request('api/v5/sync/remote_execute', { body: { statement: ASK_RELAYED }, signal, isRead: true });
-  return new Map(result.flatMap(({ peer, items }) => items.map((item) => [withoutOpening(item?._id), nodes.get(peer)?.name])));
+  return new Map(result.flatMap(({ peer, items }) => items.map((item) => [item?._id, nodes.get(peer)?.name])));
 }
 
 /** Returns a function that names an author. If a request fails, that function falls back to the author's id. */

@@ -55,12 +55,10 @@ async function ask(node, signal) {
   const sample = await rows('SELECT * FROM system:system_info');
   const info = new Map(sample.map(({ key, value }) => [asText(key), value]));
   const degradations = await rows(`SELECT * FROM system:sync_degradations LIMIT ${MOST_DEGRADATIONS}`);
-  // A device of an earlier release lacks some of these collections.
-  const known = new Set((await rows("SELECT name FROM system:all_collections WHERE datasource = 'system'")).map(({ name }) => name));
-  const findings = known.has('sync_diagnosis') ? await rows('SELECT * FROM system:sync_diagnosis') : [];
-  const access = known.has('peer_access') ? await rows('SELECT * FROM system:peer_access WHERE is_local') : [];
-  const undelivered = known.has('undelivered') ? await rows(HELD_BACK).catch(noneIfDenied) : [];
-  const sizes = known.has('collection_sizes') ? await rows('SELECT * FROM system:collection_sizes') : undefined;
+  const findings = await rows('SELECT * FROM system:sync_diagnosis');
+  const access = await rows('SELECT * FROM system:peer_access WHERE is_local');
+  const undelivered = await rows(HELD_BACK).catch(noneIfDenied);
+  const sizes = await rows('SELECT * FROM system:collection_sizes');
   return { info, sampledAt: asText(sample[0]?.timestamp), sizes, degradations, undelivered, findings, access: access[0], at };
 }
 
@@ -72,7 +70,6 @@ const asCounts = (entries) => entries.filter(([name]) => name !== '__small_peer_
  * that are as fresh as the response.
  */
 function figuresOfAnswer({ info, sampledAt, sizes }) {
-  const sampledSizes = [...info].map(([key, count]) => [/^collection_num_docs\[(.*)\]$/s.exec(key)?.[1], count]).filter(([name]) => name !== undefined);
   return {
     disk: {
       sampledAt,
@@ -81,7 +78,7 @@ function figuresOfAnswer({ info, sampledAt, sizes }) {
       capacity: asNumber(info.get('fs_device_total')),
       folders: FOLDERS.map(([title, key]) => [title, asNumber(info.get(key)) ?? 0]),
     },
-    collections: sizes ? { counts: asCounts(sizes.map(({ _id, documents }) => [_id, documents])) } : { sampledAt, counts: asCounts(sampledSizes) },
+    collections: { counts: asCounts(sizes.map(({ _id, documents }) => [_id, documents])) },
     errors: info.has('recent_errors') ? { sampledAt, rows: asList(info.get('recent_errors')).map(asObject) } : undefined,
   };
 }
