@@ -26,6 +26,7 @@
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-cli</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webmvc</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-junit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 

@@ -3,6 +3,7 @@ package io.ibid.cli.service;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
 import static io.ibid.core.threshold.TransportThreshold.PROVIDER_TIMEOUT_MS;
 
+import io.ibid.server.auth.NamedUserProvider;
 import io.ibid.cli.config.Secret;
 import io.ibid.cli.options.PermissionsFile;
 import io.ibid.core.error.IbidException;
@@ -108,6 +109,13 @@ final class LoginOptions {
     @Secret
     private @Nullable String devToken;
 
+    @Option(
+            names = "--dev-permissions",
+            paramLabel = "FILE",
+            description = "For tests: the provider test accepts the token T:USER, where T is the --dev-token, and gives"
+                    + " that user the permissions in this JSON file.")
+    private @Nullable Path devPermissions;
+
     void configure(ServerOptions server, String mainDatabaseId) {
         if (devToken != null && devToken.isEmpty()) {
             throw CommandFailure.usage("--dev-token must not be empty");
@@ -116,6 +124,13 @@ final class LoginOptions {
         try {
             providers.addAll(webhookProviders(mainDatabaseId));
             providers.addAll(oidcProviders(mainDatabaseId));
+            if (devPermissions != null) {
+                if (devToken == null) {
+                    throw CommandFailure.usage("--dev-permissions needs --dev-token");
+                }
+                providers.add(new NamedUserProvider(
+                        devToken, mainDatabaseId, PermissionsFile.read("--dev-permissions", devPermissions)));
+            }
         } catch (IbidException e) {
             throw CommandFailure.usage(String.valueOf(e.getMessage()));
         }

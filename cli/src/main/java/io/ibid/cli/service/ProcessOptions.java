@@ -1,5 +1,7 @@
 package io.ibid.cli.service;
 
+import java.io.OutputStream;
+import java.io.IOException;
 import io.ibid.cli.config.SchemaFile;
 import io.ibid.cli.config.SystemParameter;
 import io.ibid.cli.logging.LogOptions;
@@ -67,6 +69,11 @@ final class ProcessOptions {
             description = "How long a shutdown waits for running requests. Default: 15.")
     private Duration drainTimeout = Duration.ofSeconds(15);
 
+    @Option(
+            names = "--stop-with-stdin",
+            description = "Stop when the standard input ends, so that a child process never outlives its parent.")
+    private boolean stopsWithStdin;
+
     static final class Seconds implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
@@ -106,6 +113,23 @@ final class ProcessOptions {
 
     String deviceName() {
         return deviceName == null ? JvmMachine.hostName() : DeviceName.shortened(deviceName);
+    }
+
+    /** If the options ask for it, lets the end of the standard input run the shutdown hook, as a signal does. */
+    void watchStdin() {
+        if (stopsWithStdin) {
+            Thread.ofPlatform().daemon().name("ibid-stdin").start(ProcessOptions::exitAfterStdin);
+        }
+    }
+
+    @SuppressWarnings("SystemExitOutsideMain")
+    private static void exitAfterStdin() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException brokenPipe) {
+            // The input has ended in this case too.
+        }
+        System.exit(0);
     }
 
     void drain(Server server) {

@@ -128,6 +128,7 @@ final class ServiceLifecycle implements AutoCloseable {
         }
         out.println(ready.append(" database=").append(main.databaseId()));
         out.flush();
+        service.watchStdin();
         try {
             closed.await();
         } catch (InterruptedException interrupted) {

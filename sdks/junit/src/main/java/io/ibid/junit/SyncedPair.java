@@ -1,25 +1,16 @@
 package io.ibid.junit;
 
+import static io.ibid.junit.SyncWait.TIMEOUT;
+import static io.ibid.junit.SyncWait.rows;
+
 import io.ibid.Ditto;
-import io.ibid.DittoQueryResultItem;
 import io.ibid.transports.DittoTransportConfig;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** Two temporary databases that sync with each other over loopback. {@link TempDatabase} creates them, connected. */
 public final class SyncedPair {
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final int POLL_MS = 5;
-
-    /** Declares its map, because the tested code may turn strict mode on. */
-    private static final String PEERS = "COLLECTION system:sync_peers (lag MAP)";
-
-    private static final String CONNECTED = "SELECT last_commit_acked FROM " + PEERS + " WHERE status = 'Connected'";
-    private static final String INCOMPLETE =
-            "SELECT query, state FROM system:sync_subscriptions WHERE state != 'complete'";
-
     /** The first database listens, and the second one dials. */
     private final Ditto first;
 
@@ -48,7 +39,7 @@ public final class SyncedPair {
     public void disconnect() {
         isDisconnected = true;
         second.setTransportConfig(new DittoTransportConfig());
-        await("disconnected", TIMEOUT, () -> !isConnected(first) && !isConnected(second));
+        newWait("disconnected", TIMEOUT).until(() -> !isConnected(first) && !isConnected(second));
     }
 
     /** Restores the link, starts sync where it is stopped, and returns when both databases are connected. */
@@ -56,7 +47,7 @@ public final class SyncedPair {
         first.sync.start();
         second.sync.start();
         dial();
-        await("connected", TIMEOUT, () -> isConnected(first) && isConnected(second));
+        newWait("connected", TIMEOUT).until(() -> isConnected(first) && isConnected(second));
         isDisconnected = false;
     }
 
@@ -82,67 +73,33 @@ public final class SyncedPair {
                     + " or write @TempDatabase(subscriptions = \"SELECT * FROM tasks\")");
         }
         dial();
-        await("synced", timeout, () -> isSubscribed(first) && isSubscribed(second) && isAcknowledged());
+        SyncWait wait = newWait("synced", timeout);
+        wait.untilSubscriptionsComplete(first);
+        wait.untilSubscriptionsComplete(second);
+        wait.until(this::isAcknowledged);
     }
 
-    /** The first database takes another port at each start of its sync. */
     private void dial() {
-        String address = first.store
-                .execute("SELECT `value`[0] AS address FROM system:transports_info WHERE _id = 'discovery_hint'")
-                .getItems()
-                .get(0)
-                .getValue()
-                .get("address")
-                .asString();
+        String address = SyncWait.address(first);
         second.updateTransportConfig(config -> config.connect().setTcpServers(address));
     }
 
     /** A received change can cause an answer, so the first database must not commit while the second one is asked. */
     private boolean isAcknowledged() {
-        String query = CONNECTED + " AND lag.commits = 0";
-        List<String> before = rows(first, query);
+        List<String> before = rows(first, SyncWait.ACKNOWLEDGED);
         return !before.isEmpty()
-                && !rows(second, query).isEmpty()
-                && rows(first, query).equals(before);
-    }
-
-    private static boolean isSubscribed(Ditto ditto) {
-        return rows(ditto, INCOMPLETE).isEmpty();
+                && !rows(second, SyncWait.ACKNOWLEDGED).isEmpty()
+                && rows(first, SyncWait.ACKNOWLEDGED).equals(before);
     }
 
     private static boolean isConnected(Ditto ditto) {
-        return !rows(ditto, CONNECTED).isEmpty();
+        return !rows(ditto, SyncWait.CONNECTED).isEmpty();
     }
 
-    private void await(String goal, Duration timeout, BooleanSupplier isReached) {
-        long startNs = System.nanoTime();
-        while (!isReached.getAsBoolean()) {
-            if (Duration.ofNanos(System.nanoTime() - startNs).compareTo(timeout) > 0) {
-                throw new AssertionError("The pair has not %s within %d ms.%nfirst: %s%nsecond: %s"
-                        .formatted(goal, timeout.toMillis(), diagnosis(first), diagnosis(second)));
-            }
-            try {
-                Thread.sleep(POLL_MS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new AssertionError("The test was interrupted before the pair had " + goal, e);
-            }
-        }
-    }
-
-    private static List<String> diagnosis(Ditto ditto) {
-        return Stream.of(
-                        "SELECT message, remedy FROM system:sync_diagnosis",
-                        "SELECT status, lag, last_error FROM " + PEERS,
-                        INCOMPLETE)
-                .flatMap(query -> rows(ditto, query).stream())
-                .toList();
-    }
-
-    /** Only an asynchronous query runs after the asynchronous writes that the test has submitted. */
-    private static List<String> rows(Ditto ditto, String query) {
-        return ditto.getStore().executeRaw(query).toCompletableFuture().join().getItems().stream()
-                .map(DittoQueryResultItem::getJsonString)
-                .toList();
+    private SyncWait newWait(String goal, Duration timeout) {
+        return new SyncWait(
+                "The pair has not " + goal,
+                timeout,
+                () -> "first: %s%nsecond: %s".formatted(SyncWait.diagnosis(first), SyncWait.diagnosis(second)));
     }
 }

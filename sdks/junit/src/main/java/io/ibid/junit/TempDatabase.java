@@ -8,7 +8,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives a parameter or a field a new {@link io.ibid.Ditto}, or a {@link SyncedPair} of them.
+ * Gives a parameter or a field a new {@link io.ibid.Ditto}, a {@link SyncedPair} of them, or a
+ * {@link SyncedFleet} with a server.
  *
  * <pre>{@code void aNoteIsStored(@TempDatabase Ditto ditto)}</pre>
  *
@@ -25,6 +26,12 @@ public @interface TempDatabase {
 
     /** The file of the schema, in place of its text: a path from the working directory, or {@code classpath:NAME}. */
     String schemaFile() default "";
+
+    /**
+     * The JSON file with the permissions of the users of a {@link SyncedFleet}, found like {@link #schemaFile}. Without
+     * it, they have every right.
+     */
+    String permissionsFile() default "";
 
     /** The queries that each database subscribes to. Leave them out if the tested code registers its own. */
     String[] subscriptions() default {};

@@ -1,5 +1,7 @@
 package io.ibid.junit;
 
+import java.util.stream.Stream;
+import java.util.Comparator;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
@@ -77,20 +79,50 @@ final class TempDatabaseExtension implements BeforeAllCallback, BeforeEachCallba
 
     private static Object create(Class<?> type, TempDatabase options, ExtensionContext context) {
         String id = "test-" + UUID.randomUUID();
+        if (type == SyncedFleet.class) {
+            return startFleet(id, options, context);
+        }
+        if (!options.permissionsFile().isEmpty()) {
+            throw new ExtensionConfigurationException(
+                    "@TempDatabase has a permissionsFile, which needs a server; use the type SyncedFleet");
+        }
+        DittoConfig.Builder config = new DittoConfig.Builder(id);
         if (type == Ditto.class) {
-            return open(id, options, context);
+            return open(config, options, context);
         }
         if (type == SyncedPair.class) {
-            return new SyncedPair(open(id, options, context), open(id, options, context));
+            return new SyncedPair(open(config, options, context), open(config, options, context));
         }
         throw new ExtensionConfigurationException(
-                "@TempDatabase needs the type io.ibid.Ditto or SyncedPair, not " + type.getName());
+                "@TempDatabase needs the type io.ibid.Ditto, SyncedPair or SyncedFleet, not " + type.getName());
     }
 
-    private static Ditto open(String id, TempDatabase options, ExtensionContext context) {
+    private static SyncedFleet startFleet(String id, TempDatabase options, ExtensionContext context) {
+        String file = options.permissionsFile();
+        String permissions = file.isEmpty() ? null : read("permissionsFile", file, context);
+        Path folder = newDirectory();
+        afterwards(context, () -> deleteTree(folder));
+        ChildServer server = new ChildServer(folder, id, schema(options, context), permissions);
+        afterwards(context, server);
+        server.awaitReady();
+        return new SyncedFleet(
+                server,
+                url -> open(new DittoConfig.Builder(id).serverConnect(url), options, context),
+                step -> afterwards(context, step));
+    }
+
+    private static void deleteTree(Path folder) throws IOException {
+        try (Stream<Path> paths = Files.walk(folder)) {
+            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
+    }
+
+    private static Ditto open(DittoConfig.Builder builder, TempDatabase options, ExtensionContext context) {
         Path directory = newDirectory();
         afterwards(context, () -> Files.deleteIfExists(directory)); // It stays empty if the database cannot open.
-        DittoConfig config = new DittoConfig.Builder(id)
+        DittoConfig config = builder
                 .systemParameter("schema", schema(options, context))
                 .persistenceDirectory(directory)
                 .build();
@@ -124,6 +156,10 @@ final class TempDatabaseExtension implements BeforeAllCallback, BeforeEachCallba
         if (!options.schema().isEmpty()) {
             throw new ExtensionConfigurationException("@TempDatabase has both schema and schemaFile; remove one");
         }
+        return read("schemaFile", file, context);
+    }
+
+    private static String read(String attribute, String file, ExtensionContext context) {
         try (InputStream in = file.startsWith(CLASS_PATH)
                 ? context.getRequiredTestClass().getResourceAsStream(file.replaceFirst(CLASS_PATH + "/?", "/"))
                 : Files.newInputStream(Path.of(file).toAbsolutePath())) {
@@ -133,7 +169,7 @@ final class TempDatabaseExtension implements BeforeAllCallback, BeforeEachCallba
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "");
         } catch (IOException e) {
             throw new ExtensionConfigurationException(
-                    "@TempDatabase cannot read its schemaFile (" + e
+                    "@TempDatabase cannot read its " + attribute + " (" + e
                             + "); give a path from the working directory, or classpath:NAME",
                     e);
         }

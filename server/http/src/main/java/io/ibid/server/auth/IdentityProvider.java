@@ -6,7 +6,7 @@ import io.ibid.core.value.Value;
  * Identifies the user who presents a token at a login, and decides that user's permissions. Thread-safe; may block for
  * a bounded time.
  */
-public sealed interface IdentityProvider permits WebhookProvider, OidcProvider {
+public sealed interface IdentityProvider permits WebhookProvider, OidcProvider, NamedUserProvider {
     /** Returns the name by which devices choose this provider. */
     String name();
 
