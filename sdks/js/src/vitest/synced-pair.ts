@@ -1,14 +1,6 @@
 import { type Ditto, DittoError } from '../index.ts';
 import type { Pipe } from './pipe.ts';
-import { nextPoll } from './timers.ts';
-
-const TIMEOUT_MS = 30_000;
-
-const CONNECTED = "SELECT _id FROM system:sync_peers WHERE status = 'Connected'";
-const ACKNOWLEDGED = `${CONNECTED} AND lag.commits = 0`;
-const SUBSCRIPTIONS = 'SELECT query, state FROM system:sync_subscriptions';
-const INCOMPLETE = `${SUBSCRIPTIONS} WHERE state != 'complete'`;
-const PEERS = 'SELECT status, lag, last_error FROM system:sync_peers';
+import { ACKNOWLEDGED, CONNECTED, rows, SyncWait, TIMEOUT_MS } from './sync-wait.ts';
 
 /** Two databases that sync directly with each other, as two devices do. Neither is a server. */
 export class SyncedPair {
@@ -26,14 +18,14 @@ export class SyncedPair {
   /** Cuts the link, and resolves when both databases have noticed. Their stores keep working. */
   readonly disconnect = (): Promise<void> => {
     this.#pipe.cut();
-    return this.#waitUntil('disconnected', () => this.#neitherHas(CONNECTED));
+    return this.#newWait('disconnected').until(() => this.#neitherHas(CONNECTED));
   };
 
   /** Restores the link, and resolves when both databases are connected. */
   readonly reconnect = async (): Promise<void> => {
     this.#pipe.heal();
     this.#requireLink();
-    await this.#waitUntil('connected', () => this.#bothHave(CONNECTED));
+    await this.#newWait('connected').until(() => this.#bothHave(CONNECTED));
   };
 
   /**
@@ -42,14 +34,16 @@ export class SyncedPair {
    */
   readonly awaitSync = async ({ timeoutMs = TIMEOUT_MS }: { timeoutMs?: number } = {}): Promise<void> => {
     this.#requireLink();
-    if (await this.#neitherHas(SUBSCRIPTIONS)) {
+    if (await this.#neitherHas('SELECT query FROM system:sync_subscriptions')) {
       throw new DittoError(
         'validation/invalid',
         "Neither database has a subscription, so nothing syncs. Pass { subscriptions: ['SELECT * FROM …'] } to syncedPair",
       );
     }
-    const isSynced = async () => (await this.#neitherHas(INCOMPLETE)) && this.#bothHave(ACKNOWLEDGED);
-    await this.#waitUntil('synced', isSynced, timeoutMs);
+    const wait = this.#newWait('synced', timeoutMs);
+    await wait.untilSubscriptionsComplete(this.first);
+    await wait.untilSubscriptionsComplete(this.second);
+    await wait.until(() => this.#bothHave(ACKNOWLEDGED));
   };
 
   #requireLink(): void {
@@ -61,29 +55,20 @@ export class SyncedPair {
     }
   }
 
-  async #waitUntil(state: string, isReached: () => Promise<boolean>, timeoutMs = TIMEOUT_MS): Promise<void> {
-    // Fake timers replace every other clock.
-    const deadlineSeconds = process.uptime() + timeoutMs / 1000;
-    while (!(await isReached())) {
-      if (process.uptime() > deadlineSeconds) {
-        const status = JSON.stringify({ peers: await this.#rows(PEERS), incomplete: await this.#rows(INCOMPLETE) });
-        throw new Error(`The pair has not ${state} within ${timeoutMs} ms: ${status}`, { cause: this.#pipe.failure });
-      }
-      await nextPoll();
-    }
+  #newWait(goal: string, timeoutMs = TIMEOUT_MS): SyncWait {
+    return new SyncWait(`The pair has not ${goal}`, [this.first, this.second], timeoutMs, () => this.#pipe.failure);
   }
 
   async #bothHave(query: string): Promise<boolean> {
-    return (await this.#rows(query)).every((rows) => rows.length > 0);
+    return (await this.#rows(query)).every((found) => found.length > 0);
   }
 
   async #neitherHas(query: string): Promise<boolean> {
-    return (await this.#rows(query)).every((rows) => rows.length === 0);
+    return (await this.#rows(query)).every((found) => found.length === 0);
   }
 
   /** Returns the rows of the first database and those of the second. */
-  async #rows(query: string): Promise<unknown[][]> {
-    const results = await Promise.all([this.first, this.second].map(({ store }) => store.execute(query)));
-    return results.map(({ items }) => items.map((item) => item.value));
+  #rows(query: string): Promise<unknown[][]> {
+    return Promise.all([this.first, this.second].map((ditto) => rows(ditto, query)));
   }
 }

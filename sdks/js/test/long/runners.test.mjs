@@ -9,19 +9,21 @@ import { browsers, isNative, launch } from '../support/harness.mjs';
 import { addNativePackage, project, sources, temporaryFolder } from '../support/project.mjs';
 import { repository } from '../support/react-project.mjs';
 import { checkReloadedCopy } from '../support/reload.mjs';
+import { pathWithIbid } from '../support/server.mjs';
 
 const LIMIT_MS = 300_000;
 const root = temporaryFolder();
+const PATH = pathWithIbid();
 
 /** Returns when the program has exited by itself. */
 function run(program, ...args) {
   const { NODE_TEST_CONTEXT, ...env } = process.env;
-  env.PATH = `${join(root, 'node_modules/.bin')}:${env.PATH}`;
+  env.PATH = `${join(root, 'node_modules/.bin')}:${PATH}`;
   const { status, stdout, stderr } = spawnSync(program, args, { cwd: root, env, timeout: 2 * LIMIT_MS });
   assert.equal(status, 0, `${stdout}${stderr}`);
 }
 
-const write = (name, text, options) => writeFileSync(join(root, name), text, options);
+const write = (name, text) => writeFileSync(join(root, name), text);
 const vitest = (...args) => run('vitest', 'run', `--testTimeout=${LIMIT_MS}`, `--hookTimeout=${LIMIT_MS}`, ...args);
 
 cpSync(join(sources, 'test/support/runners'), root, { recursive: true });
@@ -43,8 +45,6 @@ test('the tests of the guide pass', () => {
   for (const [, code] of guide.matchAll(/```jsx?\n(.*?)```/gs)) {
     write(/^\/\/ (\S+)/.exec(code)[1], code);
   }
-  const ibid = '#!/bin/sh\nexec "$IBID_JAVA" -XX:TieredStopAtLevel=1 -cp "$IBID_CLASSPATH" io.ibid.cli.Main "$@"\n';
-  write('node_modules/.bin/ibid', ibid, { mode: 0o755 });
   vitest('.test.');
 });
 

@@ -7,7 +7,7 @@
 // IBID_JAVA and IBID_CLASSPATH name the JVM and the classes of the command line.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
 import net from 'node:net';
@@ -63,6 +63,15 @@ function spawnIbid(args) {
   child.stderr.pipe(process.stderr);
   process.on('exit', () => child.kill('SIGKILL'));
   return child;
+}
+
+/** Returns a PATH that has the command `ibid`. */
+export function pathWithIbid() {
+  const { IBID_JAVA: java, IBID_CLASSPATH: classes, PATH } = process.env;
+  const folder = temporaryFolder();
+  const script = `#!/bin/sh\nexec '${java}' -XX:TieredStopAtLevel=1 -cp '${classes}' io.ibid.cli.Main "$@"\n`;
+  writeFileSync(join(folder, 'ibid'), script, { mode: 0o755 });
+  return `${folder}:${PATH}`;
 }
 
 /** Runs a command that must succeed. */
