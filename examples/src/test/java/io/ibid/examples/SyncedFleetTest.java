@@ -43,12 +43,14 @@ final class SyncedFleetTest {
 
     private Ditto hired(String name) {
         String user = name + shop;
-        fleet.executeOnServer("INSERT INTO staff DOCUMENTS ({'_id': {'shop': '%s', 'user': '%s'}})".formatted(shop, user));
+        fleet.executeOnServer(
+                "INSERT INTO staff DOCUMENTS ({'_id': {'shop': '%s', 'user': '%s'}})".formatted(shop, user));
         return device(user);
     }
 
     private String order(String dish) {
-        return "INSERT INTO orders DOCUMENTS ({'_id': {'shop': '%s', 'id': '%s'}, 'dish': '%2$s'})".formatted(shop, dish);
+        return "INSERT INTO orders DOCUMENTS ({'_id': {'shop': '%s', 'id': '%s'}, 'dish': '%2$s'})"
+                .formatted(shop, dish);
     }
 
     private static List<String> column(Ditto device, String query) {

@@ -3,12 +3,12 @@ package io.ibid.cli.service;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
 import static io.ibid.core.threshold.TransportThreshold.PROVIDER_TIMEOUT_MS;
 
-import io.ibid.server.auth.NamedUserProvider;
 import io.ibid.cli.config.Secret;
 import io.ibid.cli.options.PermissionsFile;
 import io.ibid.core.error.IbidException;
 import io.ibid.server.ServerOptions;
 import io.ibid.server.auth.IdentityProvider;
+import io.ibid.server.auth.NamedUserProvider;
 import io.ibid.server.auth.OidcProvider;
 import io.ibid.server.auth.WebhookProvider;
 import io.ibid.server.auth.WebhookSigner;

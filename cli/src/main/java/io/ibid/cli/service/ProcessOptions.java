@@ -1,7 +1,5 @@
 package io.ibid.cli.service;
 
-import java.io.OutputStream;
-import java.io.IOException;
 import io.ibid.cli.config.SchemaFile;
 import io.ibid.cli.config.SystemParameter;
 import io.ibid.cli.logging.LogOptions;
@@ -16,6 +14,8 @@ import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.runtime.device.DeviceName;
 import io.ibid.server.Server;
 import io.ibid.transfer.message.CommandFailure;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

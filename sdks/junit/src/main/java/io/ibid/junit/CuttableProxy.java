@@ -10,7 +10,7 @@ import java.util.Set;
 
 /** A device's way to its server, for sync and logins alike: a TCP proxy on loopback. Thread-safe. */
 final class CuttableProxy implements AutoCloseable {
-    private static final String LOOPBACK = "127.0.0.1";
+    private static final byte[] LOOPBACK = {127, 0, 0, 1};
 
     private final ServerSocket listener;
     private final int serverPort;
@@ -20,7 +20,7 @@ final class CuttableProxy implements AutoCloseable {
     CuttableProxy(int serverPort) {
         this.serverPort = serverPort;
         try {
-            listener = new ServerSocket(0, 0, InetAddress.getByName(LOOPBACK));
+            listener = new ServerSocket(0, 0, InetAddress.getByAddress(LOOPBACK));
         } catch (IOException e) {
             throw new UncheckedIOException("@TempDatabase cannot listen on loopback", e);
         }
@@ -28,7 +28,7 @@ final class CuttableProxy implements AutoCloseable {
     }
 
     String url() {
-        return "http://" + LOOPBACK + ":" + listener.getLocalPort();
+        return "http://127.0.0.1:" + listener.getLocalPort();
     }
 
     synchronized boolean isCut() {
@@ -68,7 +68,7 @@ final class CuttableProxy implements AutoCloseable {
             return;
         }
         try {
-            Socket server = new Socket(LOOPBACK, serverPort);
+            Socket server = new Socket(listener.getInetAddress(), serverPort);
             sockets.add(device);
             sockets.add(server);
             inBackground(() -> copy(device, server));

@@ -4,12 +4,14 @@ import static io.ibid.junit.SyncWait.rows;
 import static java.util.stream.Collectors.joining;
 
 import io.ibid.Ditto;
+import io.ibid.DittoAuthenticator;
 import io.ibid.DittoException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -42,6 +44,10 @@ public final class SyncedFleet {
             this.ditto = ditto;
             this.uplink = uplink;
             this.user = user;
+        }
+
+        DittoAuthenticator auth() {
+            return Objects.requireNonNull(ditto.getAuth());
         }
 
         boolean isSyncing() {
@@ -92,24 +98,22 @@ public final class SyncedFleet {
             throw new IllegalStateException("A login needs the server; call connect(device) first");
         }
         member.user = user;
-        device.getAuth().logout();
+        member.auth().logout();
         start(member);
         awaitLinks();
     }
 
     private void start(FleetMember member) {
-        DittoException rejection = member.ditto
-                .getAuth()
-                .login(server.tokenOf(member.user), ChildServer.PROVIDER)
+        DittoAuthenticator auth = member.auth();
+        DittoException rejection = auth.login(server.tokenOf(member.user), ChildServer.PROVIDER)
                 .toCompletableFuture()
                 .join()
                 .exception();
         if (rejection != null) {
             throw rejection;
         }
-        member.ditto.getAuth().setExpirationHandler((ditto, timeLeft) -> ditto.getAuth()
-                .login(server.tokenOf(member.user), ChildServer.PROVIDER)
-                .thenRun(() -> {}));
+        auth.setExpirationHandler((ditto, timeLeft) ->
+                auth.login(server.tokenOf(member.user), ChildServer.PROVIDER).thenRun(() -> {}));
         member.ditto.sync.start();
     }
 

@@ -1,7 +1,5 @@
 package io.ibid.junit;
 
-import java.util.stream.Stream;
-import java.util.Comparator;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
@@ -15,8 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -122,8 +122,7 @@ final class TempDatabaseExtension implements BeforeAllCallback, BeforeEachCallba
     private static Ditto open(DittoConfig.Builder builder, TempDatabase options, ExtensionContext context) {
         Path directory = newDirectory();
         afterwards(context, () -> Files.deleteIfExists(directory)); // It stays empty if the database cannot open.
-        DittoConfig config = builder
-                .systemParameter("schema", schema(options, context))
+        DittoConfig config = builder.systemParameter("schema", schema(options, context))
                 .persistenceDirectory(directory)
                 .build();
         afterwards(context, () -> DittoFactory.discardStore(config));
