@@ -17,7 +17,7 @@ relocate() {
     -e "s#(^|[ =\"])/(opt|etc|var|usr/local)\b#\1$ROOT/\2#g" \
     -e "s#-o ibid #-o $SERVICE_USER #; s#(-g|chgrp) ibid #\1 $service_group #" \
     -e "s#^HOST=[^ ]+#HOST=localhost#; s#https://[\$]HOST#&:$HTTPS_PORT#g; s#0\.0\.0\.0:443#127.0.0.1:$HTTPS_PORT#" \
-    -e "s#:4040\b#:$PEER_PORT#; s#\b4090\b#$LOGIN_PORT#; s#:4091\b#:$DEVICE_PORT#" "$@"
+    -e "s#:4080\b#:$PROXIED_PORT#; s#:4040\b#:$PEER_PORT#; s#\b4090\b#$LOGIN_PORT#; s#:4091\b#:$DEVICE_PORT#" "$@"
 }
 
 tar() {
@@ -77,6 +77,7 @@ systemctl() {
     'enable --now '*) for unit in "${@:3}"; do start_unit "$unit"; done ;;
     'start '*) start_unit "$2" ;;
     'stop '*) [ ! -e "$ROOT/run/$2.pid" ] || end_unit "$2" TERM ;;
+    'restart '*) end_unit "$2" TERM && start_unit "$2" ;;
     'kill --signal KILL '*) end_unit "$4" KILL || [ $? = 137 ] ;;
     *) echo "the test has no stand-in for: systemctl $*" && false ;;
   esac

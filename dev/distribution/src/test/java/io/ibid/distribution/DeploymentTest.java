@@ -2,6 +2,18 @@ package io.ibid.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Timeout;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import java.util.List;
+import java.util.ArrayList;
+import java.nio.file.StandardOpenOption;
+import java.nio.charset.StandardCharsets;
+import java.net.InetSocketAddress;
+import java.net.InetAddress;
+import io.ibid.testkit.Programs;
+import io.ibid.testbed.LocalPostgres;
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +42,9 @@ class DeploymentTest {
     private static final Path BACKUP_PAGE = Project.ROOT.resolve("docs/operations/backup.md");
     private static final Path MACHINE =
             Project.ROOT.resolve("dev/distribution/src/test/resources/deployment-machine.sh");
+    private static final Path TENANTS = MACHINE.resolveSibling("deployment-tenants.sh");
+    private static final String ARCHIVE = Archive.NAME + ".tar.gz";
+    private static final Pattern ROUTE = Pattern.compile("`(GET|POST|PUT|DELETE) (/[\\w/{}.-]*)`");
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)\n```(?:\n```text\n(.*?)\n```)?", Pattern.DOTALL);
 
     /** Ages one backup beyond the page's 14 days and another not quite, and then makes the next night's backup. */
@@ -51,32 +66,20 @@ class DeploymentTest {
         await_output 'ibid dql --format json "SELECT name FROM menu"' '{"name":"pie"}'
         """;
 
+    private final int httpsPort = Project.freePort();
+    private final int proxiedPort = Project.freePort();
+
     @TempDir
     private Path folder;
+
+    DeploymentTest() throws IOException {}
 
     @Test
     void the_page_leads_to_an_encrypted_server_that_a_device_logs_in_at_and_that_survives_a_lost_disk()
             throws Exception {
-        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
-        String archive = Archive.NAME + ".tar.gz";
-        Files.createSymbolicLink(folder.resolve(archive), ARCHIVES.resolve(archive));
-        String page = between(PAGE, "## 1. ", "## Use your own certificate");
-        assertThat(page).as("the page installs the version of this build").contains(archive);
-        String restore =
-                between(BACKUP_PAGE, "### 1. ", "```text") + between(BACKUP_PAGE, "### 3. ", "After a few seconds");
-        Path steps = Files.writeString(
-                folder.resolve("steps.sh"),
-                stepsOf(page) + LOSE_THE_DISK + stepsOf(restore) + FIND_THE_DISH + NEXT_BACKUP);
         Path root = folder.resolve("root");
 
-        String output = new Command(folder, "bash", MACHINE, steps)
-                .with("ROOT", root)
-                .with("SERVICE_USER", serviceUser())
-                .with("HTTPS_PORT", Project.freePort())
-                .with("PEER_PORT", Project.freePort())
-                .with("LOGIN_PORT", Project.freePort())
-                .with("DEVICE_PORT", Project.freePort())
-                .output();
+        String output = machine(numberedSteps() + LOSE_THE_DISK + restoreSteps() + FIND_THE_DISH + NEXT_BACKUP).output();
 
         assertThat(output).contains("restored shops at commit");
         assertThat(root.resolve("run/ibid.log")).content().doesNotContain("\"level\":\"ERROR\"");
@@ -87,6 +90,137 @@ class DeploymentTest {
         assertThat(backups.resolve("latest.backup")).isNotEmptyFile();
         assertThat(backups.resolve("kept-Z.backup")).exists();
         assertThat(backups.resolve("expired-Z.backup")).doesNotExist();
+    }
+
+    /** Continues with the sections on a proxy and on tenants. {@code deployment-tenants.sh} has the parts that are on no page. */
+    @Test
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
+    void two_tenants_behind_nginx_keep_their_secrets_and_outlast_a_test_copy_and_a_lost_disk() throws Exception {
+        Path nginx = Programs.require("nginx");
+        Programs.require("ss");
+        Programs.require("postgres", LocalPostgres.find());
+        Files.writeString(folder.resolve("nginx.conf"), nginxConfiguration());
+        Files.write(folder.resolve("routes.txt"), routes());
+        String steps = String.join(
+                "\n",
+                numberedSteps(),
+                "kill $!; . " + quoted(TENANTS.toString()),
+                stepsOf(between(PAGE, "## Run behind a proxy", "```nginx")),
+                "start_proxy",
+                tenantSteps("shop"),
+                tenantSteps("cafe"),
+                "fill_tenants; use_a_restored_copy; await_archive",
+                LOSE_THE_DISK,
+                restoreSteps(),
+                FIND_THE_DISH,
+                stepsOf(between(BACKUP_PAGE, "Set [the three variables]", "```sh\nibid doctor")),
+                "check_that_all_has_returned; visit_as_strangers");
+        HttpServer webhook = startWebhook(folder.resolve("webhook.txt"));
+        try (LocalPostgres postgres = LocalPostgres.create("fsync=off")) {
+            Command machine = machine(steps).with("NGINX", nginx).with("COPY_PORT", Project.freePort()).with("WEBHOOK_PORT", webhook.getAddress().getPort());
+            postgres.client("psql", "postgres").environment().forEach((name, value) -> {
+                if (name.startsWith("PG")) {
+                    machine.with(name, value);
+                }
+            });
+            machine.with("PATH", LocalPostgres.find().orElseThrow() + ":" + System.getenv("PATH")).output();
+        } finally {
+            webhook.stop(0);
+        }
+
+        assertThatStrangersHaveReadNothing();
+        assertThatNoSecretHasLeaked();
+    }
+
+    private void assertThatStrangersHaveReadNothing() throws IOException {
+        List<String> responses = Files.readAllLines(folder.resolve("stranger.txt"));
+        assertThat(responses).noneMatch(Pattern.compile("soup|stew|mocha").asPredicate());
+        assertThat(responses.stream().filter(line -> line.startsWith("status ")))
+                .hasSize(routes().size() * 6)
+                .filteredOn(line -> line.startsWith("status 2"))
+                .isNotEmpty()
+                .allMatch(line -> line.matches("status 200 GET /(health|ready|openapi.json|_ditto/auth/cert)"));
+    }
+
+    private void assertThatNoSecretHasLeaked() throws IOException {
+        List<String> secrets = Files.readAllLines(folder.resolve("secrets.txt"));
+        assertThat(secrets).hasSize(9).allMatch(secret -> secret.length() > 10);
+        List<Path> files = new ArrayList<>(List.of(folder.resolve("documents.txt"), folder.resolve("webhook.txt"), folder.resolve("stranger.txt")));
+        try (Stream<Path> logs = Files.list(folder.resolve("root/run"))) {
+            logs.filter(file -> file.toString().endsWith(".log")).forEach(files::add);
+        }
+        for (Path file : files) {
+            assertThat(file).content().as(file.toString()).doesNotContain(secrets);
+        }
+    }
+
+    /** Returns the method and a path of each route in the reference. */
+    private static List<String> routes() throws IOException {
+        return ROUTE.matcher(Files.readString(Project.ROOT.resolve("docs/reference/http.md")))
+                .results()
+                .map(route -> route.group(1) + " " + route.group(2).replaceAll("\\{\\w+}", "orders"))
+                .distinct()
+                .toList();
+    }
+
+    /** Starts a receiver of feeds, which adds a line with the path and the body of each request to a file. */
+    private static HttpServer startWebhook(Path file) throws IOException {
+        Files.createFile(file);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+                Files.writeString(file, exchange.getRequestURI() + " " + body.replace('\n', ' ') + "\n", StandardOpenOption.APPEND);
+                exchange.sendResponseHeaders(200, -1);
+            }
+        });
+        server.start();
+        return server;
+    }
+
+    /** Returns the page's block with this test's addresses and files, inside what a distribution's nginx.conf provides. */
+    private String nginxConfiguration() throws IOException {
+        String block = between(PAGE, "map $http_upgrade", "```")
+                .replace("listen 443", "listen 127.0.0.1:" + httpsPort)
+                .replace(":4080", ":" + proxiedPort)
+                .replace("/etc/ssl/certs/sync.example.com.pem", "proxy.pem")
+                .replace("/etc/ssl/private/sync.example.com.key", "proxy.key");
+        return """
+                daemon off; master_process off; pid nginx.pid; error_log stderr;
+                events {}
+                http {
+                access_log root/run/nginx-access.log;
+                client_body_temp_path tmp; proxy_temp_path tmp; fastcgi_temp_path tmp; uwsgi_temp_path tmp; scgi_temp_path tmp;
+                """ + block + "}\n";
+    }
+
+    /** Returns the steps that create a tenant, and keeps the key that the last one prints. */
+    private static String tenantSteps(String tenant) throws IOException {
+        String steps = stepsOf(between(PAGE, "## Host several databases", "Beside its")).replace("shop", tenant);
+        return steps.strip() + " --format json | sed -E 's/.*\"key\":\"([^\"]+)\".*/\\1/' > " + tenant + ".key";
+    }
+
+    private static String numberedSteps() throws IOException {
+        String page = between(PAGE, "## 1. ", "## Use your own certificate");
+        assertThat(page).as("the page installs the version of this build").contains(ARCHIVE);
+        return stepsOf(page);
+    }
+
+    private static String restoreSteps() throws IOException {
+        return stepsOf(between(BACKUP_PAGE, "### 1. ", "```text") + between(BACKUP_PAGE, "### 3. ", "After a few seconds"));
+    }
+
+    private Command machine(String steps) throws IOException, InterruptedException {
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+        Files.createSymbolicLink(folder.resolve(ARCHIVE), ARCHIVES.resolve(ARCHIVE));
+        return new Command(folder, "bash", MACHINE, Files.writeString(folder.resolve("steps.sh"), steps))
+                .with("ROOT", folder.resolve("root"))
+                .with("SERVICE_USER", serviceUser())
+                .with("HTTPS_PORT", httpsPort)
+                .with("PROXIED_PORT", proxiedPort)
+                .with("PEER_PORT", Project.freePort())
+                .with("LOGIN_PORT", Project.freePort())
+                .with("DEVICE_PORT", Project.freePort());
     }
 
     private static String between(Path page, String start, String end) throws IOException {
