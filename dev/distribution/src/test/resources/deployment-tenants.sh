@@ -17,11 +17,11 @@ start_proxy() {
 
 start_device() {
   ibid peer --data "$1" --database "$2" --subscribe "SELECT * FROM orders" --subscribe "SELECT * FROM meals" --http "127.0.0.1:$DEVICE_PORT" \
-    --api-key key-of-the-first-till "${@:3}" > "$ROOT/run/$1.log" 2>&1 &
+    --api-key "$TILL_KEY" "${@:3}" > "$ROOT/run/$1.log" 2>&1 &
   device=$!
 }
 
-on_device() { env -u IBID_URL_CA ibid dql --url "http://127.0.0.1:$DEVICE_PORT" --api-key key-of-the-first-till --format json "$1"; }
+on_device() { env -u IBID_URL_CA ibid dql --url "http://127.0.0.1:$DEVICE_PORT" --api-key "$TILL_KEY" --format json "$1"; }
 stop_device() { kill "$device" && { wait "$device" || true; }; }
 
 fill_tenants() {

@@ -298,7 +298,7 @@ final class BackupCredentialsTest {
         restoreHeld("held");
 
         hold("release", "--database=other");
-        assertThat(hold("show")).contains("demo is held", "other holds nothing", "third is held");
+        assertThat(hold("show")).contains("demo is held", "other is not held", "third is held");
         hold("release");
         assertThat(hold("show")).doesNotContain("is held");
     }

@@ -102,7 +102,7 @@ public final class HoldCommand extends ResourceCommand {
 
     static String describe(Value.Struct hold) {
         if (!(hold.get("since") instanceof Value.Text(String since))) {
-            return subject(hold) + " holds nothing";
+            return subject(hold) + " is not held";
         }
         return subject(hold) + " is held since its restore at " + Printable.line(since) + ". " + RestoreHold.RELEASE
                 + " brings back:" + list(items(hold));

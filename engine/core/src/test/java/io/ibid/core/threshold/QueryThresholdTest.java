@@ -59,6 +59,10 @@ class QueryThresholdTest {
                 throw new AssertionError("seed " + seed + " with " + tuning, failure);
             }
         }
+        // A tiny census rarely lists enough documents to cross this one.
+        try (Tuning.Scope scope = with(QueryThreshold.STRAY_LOOKUP_DOCUMENTS, 1)) {
+            SchemaOracleTest.run(0);
+        }
         checkSyntaxLimits();
         checkEvaluationLimits();
         checkBoundedAnswers();
