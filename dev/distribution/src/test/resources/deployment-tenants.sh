@@ -98,7 +98,7 @@ use_a_restored_copy() {
     await_output 'dishes shop "${on_copy[@]}"' '{"dish":"stew"}{"dish":"tart"}'
     ibid dql --database shop "${on_copy[@]}" "DELETE FROM meals WHERE true"
     ibid dql --database cafe "${on_copy[@]}" "DELETE FROM meals WHERE true"
-    await_output 'connector_state "${on_copy[@]}"' '"state":"failing"'
+    await_output 'connector_state "${on_copy[@]}"' '"state":"halted"'
     ibid connectors delete shop --database shop --force "${on_copy[@]}"
   )
   kill "$copy" && wait "$copy"

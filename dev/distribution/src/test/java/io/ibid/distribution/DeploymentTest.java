@@ -2,28 +2,28 @@ package io.ibid.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Timeout;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import java.util.List;
-import java.util.ArrayList;
-import java.nio.file.StandardOpenOption;
-import java.nio.charset.StandardCharsets;
-import java.net.InetSocketAddress;
-import java.net.InetAddress;
-import io.ibid.testkit.Programs;
-import io.ibid.testbed.LocalPostgres;
 import com.sun.net.httpserver.HttpServer;
+import io.ibid.testbed.LocalPostgres;
+import io.ibid.testkit.Programs;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,7 +79,8 @@ class DeploymentTest {
             throws Exception {
         Path root = folder.resolve("root");
 
-        String output = machine(numberedSteps() + LOSE_THE_DISK + restoreSteps() + FIND_THE_DISH + NEXT_BACKUP).output();
+        String output = machine(numberedSteps() + LOSE_THE_DISK + restoreSteps() + FIND_THE_DISH + NEXT_BACKUP)
+                .output();
 
         assertThat(output).contains("restored shops at commit");
         assertThat(root.resolve("run/ibid.log")).content().doesNotContain("\"level\":\"ERROR\"");
@@ -117,13 +118,17 @@ class DeploymentTest {
                 "check_that_all_has_returned; visit_as_strangers");
         HttpServer webhook = startWebhook(folder.resolve("webhook.txt"));
         try (LocalPostgres postgres = LocalPostgres.create("fsync=off")) {
-            Command machine = machine(steps).with("NGINX", nginx).with("COPY_PORT", Project.freePort()).with("WEBHOOK_PORT", webhook.getAddress().getPort());
+            Command machine = machine(steps)
+                    .with("NGINX", nginx)
+                    .with("COPY_PORT", Project.freePort())
+                    .with("WEBHOOK_PORT", webhook.getAddress().getPort());
             postgres.client("psql", "postgres").environment().forEach((name, value) -> {
                 if (name.startsWith("PG")) {
                     machine.with(name, value);
                 }
             });
-            machine.with("PATH", LocalPostgres.find().orElseThrow() + ":" + System.getenv("PATH")).output();
+            machine.with("PATH", LocalPostgres.find().orElseThrow() + ":" + System.getenv("PATH"))
+                    .output();
         } finally {
             webhook.stop(0);
         }
@@ -145,7 +150,8 @@ class DeploymentTest {
     private void assertThatNoSecretHasLeaked() throws IOException {
         List<String> secrets = Files.readAllLines(folder.resolve("secrets.txt"));
         assertThat(secrets).hasSize(9).allMatch(secret -> secret.length() > 10);
-        List<Path> files = new ArrayList<>(List.of(folder.resolve("documents.txt"), folder.resolve("webhook.txt"), folder.resolve("stranger.txt")));
+        List<Path> files = new ArrayList<>(List.of(
+                folder.resolve("documents.txt"), folder.resolve("webhook.txt"), folder.resolve("stranger.txt")));
         try (Stream<Path> logs = Files.list(folder.resolve("root/run"))) {
             logs.filter(file -> file.toString().endsWith(".log")).forEach(files::add);
         }
@@ -170,7 +176,10 @@ class DeploymentTest {
         server.createContext("/", exchange -> {
             try (exchange) {
                 String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-                Files.writeString(file, exchange.getRequestURI() + " " + body.replace('\n', ' ') + "\n", StandardOpenOption.APPEND);
+                Files.writeString(
+                        file,
+                        exchange.getRequestURI() + " " + body.replace('\n', ' ') + "\n",
+                        StandardOpenOption.APPEND);
                 exchange.sendResponseHeaders(200, -1);
             }
         });
@@ -196,7 +205,8 @@ class DeploymentTest {
 
     /** Returns the steps that create a tenant, and keeps the key that the last one prints. */
     private static String tenantSteps(String tenant) throws IOException {
-        String steps = stepsOf(between(PAGE, "## Host several databases", "Beside its")).replace("shop", tenant);
+        String steps = stepsOf(between(PAGE, "## Host several databases", "Beside its"))
+                .replace("shop", tenant);
         return steps.strip() + " --format json | sed -E 's/.*\"key\":\"([^\"]+)\".*/\\1/' > " + tenant + ".key";
     }
 
@@ -207,7 +217,8 @@ class DeploymentTest {
     }
 
     private static String restoreSteps() throws IOException {
-        return stepsOf(between(BACKUP_PAGE, "### 1. ", "```text") + between(BACKUP_PAGE, "### 3. ", "After a few seconds"));
+        return stepsOf(
+                between(BACKUP_PAGE, "### 1. ", "```text") + between(BACKUP_PAGE, "### 3. ", "After a few seconds"));
     }
 
     private Command machine(String steps) throws IOException, InterruptedException {
