@@ -3,10 +3,15 @@ package io.ibid.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.change.Issuer;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.SetupSql;
 import io.ibid.postgres.table.TableChoice;
+import io.ibid.runtime.statement.Caller;
+import io.ibid.runtime.statement.ExecuteOptions;
+import io.ibid.runtime.statement.ResourceShare;
 import io.ibid.server.feed.Connector;
 import io.ibid.server.feed.Connectors;
 import io.ibid.server.http.Fields;
@@ -163,6 +168,45 @@ class TableOptionsTest extends ConnectorFixture {
                 "{'_id':2,'name':'bob','role':'user'}");
         assertThat(rows()).containsExactly("(1,Ann,user,secret)", "(2,bob,user,)");
         awaitRejections("{'s':'25006','v':{'role':'admin'}}", "{'s':'25006','v':{}}");
+    }
+
+    @Test
+    void author_columns_name_the_last_writer_and_reject_forgeries() throws Exception {
+        sql("""
+                CREATE TABLE t (id int PRIMARY KEY, n int, who text, how text, received timestamptz, written timestamptz);
+                INSERT INTO t VALUES (1, 1), (2, 2)""");
+        assertThatThrownBy(() -> connectWith("{'authorColumns':{'user':'n'}}"))
+                .hasMessageContaining("cannot hold user");
+        assertThatThrownBy(() -> connectWith("{'authorColumns':{'usr':'who'}}"))
+                .hasMessageContaining("must map some of user");
+        connectWith(
+                "{'authorColumns':{'user':'who','authorship':'how','receivedAt':'received','writtenAt':'written'}}");
+        dqlAs("bob", "INSERT INTO t DOCUMENTS ({'_id':3,'n':3}), ({'_id':4,'n':4})");
+        dqlAs("ann", "UPDATE t SET n = 0 WHERE _id IN (1, 4)");
+        awaitConfirmation();
+        dqlAs("ann", "UPDATE t SET who = 'cat' WHERE _id = 3");
+        awaitConfirmation();
+
+        awaitRejections("{'s':'25006','v':{'who':'cat'}}");
+        awaitDocuments(
+                "SELECT _id, who, how FROM t WHERE received IS NOT NULL AND received = written ORDER BY _id",
+                "{'_id':1,'who':'ann','how':'proven'}",
+                "{'_id':3,'who':'bob','how':'proven'}",
+                "{'_id':4,'who':'ann','how':'proven'}");
+        assertThat(rows()).contains("(2,2,,,,)").anyMatch(row -> row.startsWith("(3,3,bob,proven,"));
+    }
+
+    private void dqlAs(String user, String statement) {
+        ExecuteOptions options = new ExecuteOptions(
+                false,
+                0,
+                () -> false,
+                Caller.SDK,
+                Permissions.ALL,
+                ResourceShare.ALL,
+                newest -> {},
+                new Issuer(user, null));
+        database.execute(statement, Value.Struct.EMPTY, options).close();
     }
 
     @Test

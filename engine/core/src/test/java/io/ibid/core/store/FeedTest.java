@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.MemoryStorage;
@@ -16,15 +17,21 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.check.SalvageReport;
 import io.ibid.core.store.decision.FeedWork;
+import io.ibid.core.store.image.Attribution;
+import io.ibid.core.store.image.Attribution.Authorship;
+import io.ibid.core.store.image.Attribution.Contributor;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.core.store.image.FeedEvent;
 import io.ibid.core.store.image.FeedSet;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Outbox;
+import io.ibid.core.store.image.SenderReceipt;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.record.FeedKeys;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.Value;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -134,6 +141,20 @@ class FeedTest {
 
         store.write(FeedWork.delete(store.store.head(), 1));
         assertThat(entries(FeedKeys.TABLE)).isEmpty();
+    }
+
+    @Test
+    void a_connectors_event_stores_its_attribution_with_or_without_a_receipt() {
+        Attribution bob = new Attribution(9, List.of(new Contributor("bob", null, Authorship.CLAIMED, 5)));
+        SenderReceipt receipt = new SenderReceipt(
+                PeerKey.of(new byte[StoreIdentity.KEY_LENGTH]), StoreId.of(new byte[StoreId.LENGTH]), 3);
+        ConnectorEvent insert = new ConnectorEvent(7, TestStore.key("a"), null, Value.Struct.EMPTY, false);
+        for (ConnectorEvent plain : List.of(insert, insert.between(Value.Struct.EMPTY, null))) {
+            ConnectorEvent sent = plain.withReceipt(receipt);
+            assertThat(List.of(sent, sent.withAttribution(bob), plain.withAttribution(bob)))
+                    .allSatisfy(event ->
+                            assertThat(ConnectorEvent.decode(event.encode(0))).isEqualTo(event));
+        }
     }
 
     @Test

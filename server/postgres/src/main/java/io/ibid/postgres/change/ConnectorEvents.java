@@ -79,6 +79,7 @@ public final class ConnectorEvents {
                         write.path().depth() > 0 && part.indexOf(write.path().key(0)) >= 0)
                 .toList();
         return new ConnectorEvent(event.commit(), event.key(), before, after, event.isHusk(), event.origin(), writes)
-                .withReceipt(event.receipt());
+                .withReceipt(event.receipt())
+                .withAttribution(event.attribution());
     }
 }

@@ -4,9 +4,11 @@ import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.image.FieldWrite;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import io.ibid.postgres.table.AuthorField;
 import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.Table;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -89,6 +91,28 @@ public record RowChange(Table table, ConnectorEvent event) {
                         ? !(newValue(column) instanceof Value.Missing)
                         : isChanged(field(column)))
                 .toList();
+    }
+
+    /**
+     * Returns the values of the option {@code authorColumns}, in a fixed order. An unknown author clears them, since the
+     * previous one has not made this change. A copy makes no change of its own, and leaves them alone.
+     */
+    public Map<Column, Value> authorValues() {
+        Map<AuthorField, String> chosen = table.choice().authorColumns();
+        if (chosen.isEmpty() || event.commit() == ConnectorEvents.COPY_COMMIT) {
+            return Map.of();
+        }
+        Value.Struct fields = event.attribution() == null
+                ? Value.Struct.EMPTY
+                : event.attribution().describe();
+        Map<Column, Value> values = new LinkedHashMap<>();
+        for (AuthorField field : AuthorField.values()) {
+            Column column = chosen.containsKey(field) ? table.column(chosen.get(field)) : null;
+            if (column != null) {
+                values.put(column, fields.get(field.text()));
+            }
+        }
+        return values;
     }
 
     private boolean isChanged(String field) {

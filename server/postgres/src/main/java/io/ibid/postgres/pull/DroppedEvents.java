@@ -72,13 +72,14 @@ final class DroppedEvents {
     private static ConnectorEvent checkedByLedger(ConnectorEvent event) {
         return event.origin() == ConnectorEvent.Origin.STORE && !event.isLosingInsert()
                 ? new ConnectorEvent(
-                        event.commit(),
-                        event.key(),
-                        event.before(),
-                        event.after(),
-                        event.isHusk(),
-                        ConnectorEvent.Origin.MERGE,
-                        event.writes())
+                                event.commit(),
+                                event.key(),
+                                event.before(),
+                                event.after(),
+                                event.isHusk(),
+                                ConnectorEvent.Origin.MERGE,
+                                event.writes())
+                        .withAttribution(event.attribution())
                 : event;
     }
 }

@@ -106,12 +106,13 @@ final class ReturnedShares {
             earlier.put(part.path(), ColumnValues.minus(sum, share.after() - share.before()));
         }
         return new ConnectorEvent(
-                event.commit(),
-                event.key(),
-                Path.setAll(after, earlier),
-                after,
-                false,
-                ConnectorEvent.Origin.MERGE,
-                parts);
+                        event.commit(),
+                        event.key(),
+                        Path.setAll(after, earlier),
+                        after,
+                        false,
+                        ConnectorEvent.Origin.MERGE,
+                        parts)
+                .withAttribution(event.attribution());
     }
 }

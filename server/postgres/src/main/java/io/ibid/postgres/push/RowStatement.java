@@ -69,14 +69,20 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
     /** Returns this insert as one that fails if its row exists. */
     RowStatement withoutUpdate() {
         RowChange change = pending.change();
-        return new RowStatement(pending, insertText(change.table(), change.writtenColumns()), arguments, needsRow);
+        return new RowStatement(pending, insertText(change.table(), insertedColumns(change)), arguments, needsRow);
     }
 
     /** Returns the table of this insert, followed by the columns of its arguments. */
     String insertTarget() {
         RowChange change = pending.change();
         return change.table().sqlName() + " ("
-                + join(withKey(change.table(), change.writtenColumns()), ", ", Column::sqlName) + ")";
+                + join(withKey(change.table(), insertedColumns(change)), ", ", Column::sqlName) + ")";
+    }
+
+    private static List<Column> insertedColumns(RowChange change) {
+        List<Column> all = new ArrayList<>(change.writtenColumns());
+        all.addAll(change.authorValues().keySet());
+        return all;
     }
 
     private static List<Column> withKey(Table table, List<Column> columns) {
@@ -126,8 +132,12 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
         for (Column column : columns) {
             arguments.add(column.toSql(pending.change().newValue(column)));
         }
-        List<Column> all = withKey(table, columns);
-        String text = upserts.computeIfAbsent(all, any -> upsertText(table, columns));
+        List<Column> inserted = new ArrayList<>(columns);
+        for (Map.Entry<Column, Value> author : pending.change().authorValues().entrySet()) {
+            inserted.add(author.getKey());
+            arguments.add(author.getKey().toSql(author.getValue()));
+        }
+        String text = upserts.computeIfAbsent(withKey(table, inserted), any -> upsertText(table, inserted));
         return new RowStatement(pending, text, arguments, !columns.isEmpty());
     }
 
@@ -171,6 +181,10 @@ record RowStatement(PendingChange pending, String text, List<@Nullable String> a
                             ? " = ?"
                             : " = COALESCE(" + name + ", 0)" + SearchPath.PLUS + "CAST(? AS bigint)"));
             arguments.add(increment == null ? column.toSql(change.newValueIn(row, column)) : increment.toString());
+        }
+        for (Map.Entry<Column, Value> author : change.authorValues().entrySet()) {
+            assignments.add(author.getKey().sqlName() + " = ?");
+            arguments.add(author.getKey().toSql(author.getValue()));
         }
         arguments.addAll(key);
         String text = "UPDATE " + change.table().sqlName() + " SET " + String.join(", ", assignments)

@@ -107,13 +107,14 @@ public final class UndoneFields {
         return corrections.isEmpty()
                 ? null
                 : new ConnectorEvent(
-                        loss.commit(),
-                        loss.key(),
-                        valuesOf(corrections, Objects.requireNonNull(loss.before())),
-                        valuesOf(corrections, Objects.requireNonNull(loss.after())),
-                        false,
-                        ConnectorEvent.Origin.STORE,
-                        corrections);
+                                loss.commit(),
+                                loss.key(),
+                                valuesOf(corrections, Objects.requireNonNull(loss.before())),
+                                valuesOf(corrections, Objects.requireNonNull(loss.after())),
+                                false,
+                                ConnectorEvent.Origin.STORE,
+                                corrections)
+                        .withAttribution(loss.attribution());
     }
 
     private boolean corrects(FieldWrite lost, List<FieldWrite> winners) {

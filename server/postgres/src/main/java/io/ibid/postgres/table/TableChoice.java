@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  * @param listed the only columns that sync beside those of {@code _id}; none stands for all
  * @param omitted the columns that never sync
  * @param allowed the columns that sync although they are new, or look like secrets
+ * @param authorColumns the read-only columns that the connector fills with who has written a row, and when
  * @param filter the DQL condition that the rows which sync meet; empty for all rows
  * @param otherDecimals applies to the columns that {@code decimals} lacks
  */
@@ -39,6 +40,7 @@ public record TableChoice(
         Set<String> omitted,
         Set<String> allowed,
         Set<String> readOnlyColumns,
+        Map<AuthorField, String> authorColumns,
         String filter,
         Map<String, Decimals> decimals,
         Decimals otherDecimals) {
@@ -80,6 +82,7 @@ public record TableChoice(
                 Stream.concat(omitted.stream(), heldBack.stream()).collect(Collectors.toUnmodifiableSet()),
                 remaining.apply(allowed),
                 readOnlyColumns,
+                authorColumns,
                 filter,
                 decimals,
                 otherDecimals);
@@ -89,6 +92,8 @@ public record TableChoice(
     public TableChoice after(Map<String, String> renamed) {
         UnaryOperator<Set<String>> rename = names ->
                 names.stream().map(old -> renamed.getOrDefault(old, old)).collect(Collectors.toUnmodifiableSet());
+        Map<AuthorField, String> authors = new HashMap<>(authorColumns);
+        authors.replaceAll((field, old) -> renamed.getOrDefault(old, old));
         Map<String, Decimals> byNewName = new HashMap<>();
         decimals.forEach((old, choice) -> byNewName.put(renamed.getOrDefault(old, old), choice));
         return new TableChoice(
@@ -103,6 +108,7 @@ public record TableChoice(
                 rename.apply(omitted),
                 rename.apply(allowed),
                 rename.apply(readOnlyColumns),
+                Map.copyOf(authors),
                 filter,
                 Map.copyOf(byNewName),
                 otherDecimals);

@@ -340,6 +340,8 @@ final class TableDefinitions {
         requireColumns(choice, "id", choice.id(), names);
         // A secret would otherwise begin to sync when its column is renamed.
         requireColumns(choice, "omit", choice.omitted(), names);
+        requireColumns(
+                choice, "authorColumns", Set.copyOf(choice.authorColumns().values()), names);
         requireColumns(choice, "readOnlyColumns", choice.readOnlyColumns(), names);
         requireColumns(
                 choice,
@@ -450,7 +452,17 @@ final class TableDefinitions {
                 && resolve(attribute.type).conversion() == ScalarType.INTEGER) {
             role = Column.Role.COUNTER;
         }
-        return column(choice, attribute, role);
+        Column column = column(choice, attribute, role);
+        for (Map.Entry<AuthorField, String> author : choice.authorColumns().entrySet()) {
+            if (author.getValue().equals(attribute.name)
+                    && (attribute.isGenerated || !author.getKey().fits(column))) {
+                throw new Halt(
+                        "the column " + column.sqlName() + " of the table " + choice.name() + " cannot hold "
+                                + author.getKey().text(),
+                        "in authorColumns, name a column that is not generated, of timestamptz for a time, or else of text");
+            }
+        }
+        return column;
     }
 
     private Column column(TableChoice choice, Attribute attribute, Column.Role role) throws SQLException {

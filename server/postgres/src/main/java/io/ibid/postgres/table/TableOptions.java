@@ -7,6 +7,7 @@ import io.ibid.core.value.Value;
 import io.ibid.server.http.Fields;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +30,7 @@ record TableOptions(String key, Value.Struct values) {
     private static final String OMIT = "omit";
     private static final String ALLOW = "allow";
     private static final String READ_ONLY_COLUMNS = "readOnlyColumns";
+    private static final String AUTHOR_COLUMNS = "authorColumns";
     private static final String FILTER = "filter";
     private static final String DECIMALS = "decimals";
     private static final List<String> NAMES = List.of(
@@ -42,6 +44,7 @@ record TableOptions(String key, Value.Struct values) {
             OMIT,
             ALLOW,
             READ_ONLY_COLUMNS,
+            AUTHOR_COLUMNS,
             FILTER,
             DECIMALS);
 
@@ -95,6 +98,12 @@ record TableOptions(String key, Value.Struct values) {
                                 .toList()));
             }
         }
+        if (has(AUTHOR_COLUMNS)) {
+            Map<String, Value> authors = new HashMap<>();
+            authorColumns()
+                    .forEach((field, old) -> authors.put(field.text(), Value.of(renamed.getOrDefault(old, old))));
+            result = result.with(AUTHOR_COLUMNS, Value.Struct.of(authors));
+        }
         if (values.get(DECIMALS) instanceof Value.Struct decimals) {
             Map<String, Value> byNewName = new HashMap<>();
             for (int i = 0; i < decimals.size(); i++) {
@@ -129,7 +138,8 @@ record TableOptions(String key, Value.Struct values) {
                 columns(COLUMNS),
                 columns(OMIT),
                 columns(ALLOW),
-                columns(READ_ONLY_COLUMNS),
+                readOnlyColumns(),
+                authorColumns(),
                 filter(),
                 decimals(),
                 otherDecimals);
@@ -149,6 +159,15 @@ record TableOptions(String key, Value.Struct values) {
         requireDisjoint(ID, COUNTERS);
         requireDisjoint(ID, READ_ONLY_COLUMNS);
         requireDisjoint(COUNTERS, READ_ONLY_COLUMNS);
+        for (String column : choice.authorColumns().values()) {
+            if (choice.omits(column)
+                    || choice.id().contains(column)
+                    || choice.counters().contains(column)) {
+                throw invalid(
+                        AUTHOR_COLUMNS,
+                        "has the column " + column + ", which is left out, a counter or part of the id");
+            }
+        }
         for (String option : List.of(COUNTERS, READ_ONLY_COLUMNS, ALLOW)) {
             for (String column : columns(option)) {
                 if (choice.omits(column)) {
@@ -185,6 +204,31 @@ record TableOptions(String key, Value.Struct values) {
             throw invalid(FILTER, "is not a condition that a subscription could have: " + e.bareText());
         }
         return text(FILTER);
+    }
+
+    private Set<String> readOnlyColumns() {
+        Set<String> names = new LinkedHashSet<>(columns(READ_ONLY_COLUMNS));
+        names.addAll(authorColumns().values());
+        return Collections.unmodifiableSet(names);
+    }
+
+    private Map<AuthorField, String> authorColumns() {
+        if (!has(AUTHOR_COLUMNS)) {
+            return Map.of();
+        }
+        Value.Struct given = values.get(AUTHOR_COLUMNS) instanceof Value.Struct fields ? fields : Value.Struct.EMPTY;
+        Map<AuthorField, String> chosen = new EnumMap<>(AuthorField.class);
+        for (AuthorField field : AuthorField.values()) {
+            if (given.get(field.text()) instanceof Value.Text(String column) && !chosen.containsValue(column)) {
+                chosen.put(field, column);
+            }
+        }
+        if (chosen.isEmpty() || chosen.size() < given.size()) {
+            throw invalid(
+                    AUTHOR_COLUMNS,
+                    "must map some of user, credential, authorship, receivedAt and writtenAt to a column each");
+        }
+        return Collections.unmodifiableMap(chosen);
     }
 
     private Map<String, Decimals> decimals() {

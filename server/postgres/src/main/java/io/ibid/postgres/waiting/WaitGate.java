@@ -192,13 +192,14 @@ public final class WaitGate {
                 && !write.generation().equals(from.generation());
         return mayRepeat
                 ? new ConnectorEvent(
-                        event.commit(),
-                        event.key(),
-                        event.before(),
-                        event.after(),
-                        event.isHusk(),
-                        ConnectorEvent.Origin.MERGE,
-                        event.writes())
+                                event.commit(),
+                                event.key(),
+                                event.before(),
+                                event.after(),
+                                event.isHusk(),
+                                ConnectorEvent.Origin.MERGE,
+                                event.writes())
+                        .withAttribution(event.attribution())
                 : event;
     }
 

@@ -36,8 +36,9 @@ public record WaitingWrites(ConnectorEntries keys, Image image) {
                     || WaitThreshold.CONNECTOR_WAITING_BYTES.isExceededBy(bytes);
         }
 
+        /** Leaves out the attribution, as release 0.6.0 does, which may settle the write during a rolling upgrade. */
         Totals plus(int sign, ConnectorEvent event) {
-            return new Totals(writes + sign, bytes + sign * WaitingWrite.sizeOf(event));
+            return new Totals(writes + sign, bytes + sign * WaitingWrite.sizeOf(event.withAttribution(null)));
         }
     }
 

@@ -158,7 +158,10 @@ final class FeedWriter {
     private void record(int feed, FeedDefinition definition, @Nullable ConnectorEvent event) {
         if (event != null && !silenced.contains(feed)) {
             ConnectorEvent sent = incoming == null ? event : event.withReceipt(incoming.receiptAt(event.earliestHlc()));
-            record(feed, definition, new Stored(sent.encode(timeMs)));
+            record(
+                    feed,
+                    definition,
+                    new Stored(sent.withAttribution(attributor.of(event.key())).encode(timeMs)));
         }
     }
 

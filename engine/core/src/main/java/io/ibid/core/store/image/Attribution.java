@@ -92,7 +92,7 @@ public record Attribution(long receivedAtMs, List<Contributor> contributors) {
         return Value.of(Instant.ofEpochMilli(timeMs).toString());
     }
 
-    ByteWriter write(ByteWriter out) {
+    void write(ByteWriter out) {
         out.varint(receivedAtMs).varint(contributors.size());
         for (Contributor each : contributors) {
             out.text(each.user == null ? "" : each.user)
@@ -100,7 +100,6 @@ public record Attribution(long receivedAtMs, List<Contributor> contributors) {
                     .varint(each.authorship.ordinal())
                     .varint(each.writtenAtMs);
         }
-        return out;
     }
 
     static Attribution read(ByteReader in) {

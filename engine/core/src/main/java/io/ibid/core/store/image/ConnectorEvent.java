@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param winningInsert null unless a new document is a merge of concurrent inserts. It is {@code after} without the
  *     writes of those that have lost
  * @param receipt as of the earliest write; null unless a remote peer has sent the writes to release 0.6.0 or later
+ * @param attribution null if the author is unknown, as for the events of a copy
  */
 public record ConnectorEvent(
         long commit,
@@ -48,12 +49,13 @@ public record ConnectorEvent(
         List<FieldWrite> writes,
         Value.@Nullable Struct concurrentInsert,
         Value.@Nullable Struct winningInsert,
-        @Nullable SenderReceipt receipt) {
+        @Nullable SenderReceipt receipt,
+        @Nullable Attribution attribution) {
 
     /** The member of the stored {@code before} that holds the concurrent insert, and of {@code after} for the winning one. */
     private static final String CONCURRENT_INSERT = "\0insert";
 
-    /** The member of the stored {@code after}, or for a deletion of {@code before}, that holds the receipt. */
+    /** The member of the stored {@code after}, or for a deletion of {@code before}, that holds the receipt and the attribution. Release 0.6.0 ignores the bytes after a receipt, and a member that is an array. */
     private static final String RECEIPT = "\0receipt";
 
     /** What has caused an event. The ordinal is stored. */
@@ -84,7 +86,7 @@ public record ConnectorEvent(
             boolean isHusk,
             Origin origin,
             List<FieldWrite> writes) {
-        this(commit, key, before, after, isHusk, origin, writes, null, null, null);
+        this(commit, key, before, after, isHusk, origin, writes, null, null, null, null);
     }
 
     /** Returns the event of a write or a merge, or null if a connector sees no change. */
@@ -113,13 +115,15 @@ public record ConnectorEvent(
                     insert.withWrite(writes),
                     insert.values(),
                     null,
+                    null,
                     null);
         }
         List<Dot> losers = isLocal || before != null ? List.of() : ConcurrentInsert.losers(old, now.document());
         if (after != null && !losers.isEmpty()) {
             Value.Struct winner = ConcurrentInsert.without(losers, now.document())
                     .with("_id", now.key().id().value());
-            return new ConnectorEvent(commit, now.key(), null, after, false, Origin.MERGE, writes, null, winner, null);
+            return new ConnectorEvent(
+                    commit, now.key(), null, after, false, Origin.MERGE, writes, null, winner, null, null);
         }
         // Writes that change no value still make an event, because they may change one if a device brings them back.
         if (after != null && after.equals(before) && writes.isEmpty()) {
@@ -188,7 +192,8 @@ public record ConnectorEvent(
                                 .valueIn(winningInsert)
                                 .equals(write.path().valueIn(after)))
                 .toList();
-        return new ConnectorEvent(commit, key, null, winningInsert, false, origin, own, null, null, receipt);
+        return new ConnectorEvent(
+                commit, key, null, winningInsert, false, origin, own, null, null, receipt, attribution);
     }
 
     /**
@@ -311,16 +316,32 @@ public record ConnectorEvent(
 
     /** Returns this event as a change between other values. */
     public ConnectorEvent between(Value.@Nullable Struct from, Value.@Nullable Struct to) {
-        return new ConnectorEvent(commit, key, from, to, isHusk, origin, writes, null, null, receipt);
+        return new ConnectorEvent(commit, key, from, to, isHusk, origin, writes, null, null, receipt, attribution);
     }
 
     public ConnectorEvent withConcurrentInsert(Value.Struct values) {
-        return new ConnectorEvent(commit, key, before, after, isHusk, origin, writes, values, null, receipt);
+        return new ConnectorEvent(
+                commit, key, before, after, isHusk, origin, writes, values, null, receipt, attribution);
     }
 
     public ConnectorEvent withReceipt(@Nullable SenderReceipt ofSender) {
         return new ConnectorEvent(
-                commit, key, before, after, isHusk, origin, writes, concurrentInsert, winningInsert, ofSender);
+                commit,
+                key,
+                before,
+                after,
+                isHusk,
+                origin,
+                writes,
+                concurrentInsert,
+                winningInsert,
+                ofSender,
+                attribution);
+    }
+
+    public ConnectorEvent withAttribution(@Nullable Attribution other) {
+        return new ConnectorEvent(
+                commit, key, before, after, isHusk, origin, writes, concurrentInsert, winningInsert, receipt, other);
     }
 
     /** Returns the time of the earliest write, or 0 if there is none. */
@@ -336,12 +357,28 @@ public record ConnectorEvent(
         ByteWriter out = new ByteWriter(256);
         Cbor.write(out, key.id().value());
         out.varint(commit).varint(2L * origin.ordinal() + (isHusk ? 1 : 0));
-        Cbor.write(out, stored(before, concurrentInsert, after == null ? receipt : null));
-        Cbor.write(out, stored(after, winningInsert, receipt));
+        Cbor.write(out, stored(before, concurrentInsert, after == null ? provenance() : Value.MISSING));
+        Cbor.write(out, stored(after, winningInsert, provenance()));
         for (FieldWrite write : writes) {
             write.write(out);
         }
         return new FeedEvent(timeMs, key.collection().getBytes(StandardCharsets.UTF_8), out.toByteArray());
+    }
+
+    /** Returns the value of {@link #RECEIPT}. */
+    private Value provenance() {
+        if (receipt == null && attribution == null) {
+            return Value.MISSING;
+        }
+        ByteWriter out = new ByteWriter(128);
+        if (receipt != null) {
+            receipt.write(out);
+        }
+        if (attribution != null) {
+            attribution.write(out);
+        }
+        Value bytes = new Value.Binary(out.toByteArray());
+        return receipt == null ? new Value.Array(List.of(bytes)) : bytes;
     }
 
     /** Decodes any event but {@code requeryRequired}. */
@@ -356,6 +393,17 @@ public record ConnectorEvent(
         while (in.remaining() > 0) {
             writes.add(FieldWrite.read(in));
         }
+        Value provenance = member(after == null ? before : after, RECEIPT);
+        SenderReceipt receipt = null;
+        Attribution attribution = null;
+        if (provenance instanceof Value.Binary both) {
+            ByteReader parts = new ByteReader(both.bytes());
+            receipt = SenderReceipt.read(parts);
+            attribution = parts.remaining() > 0 ? Attribution.read(parts) : null;
+        } else if (provenance instanceof Value.Array(List<Value> alone)
+                && alone.getFirst() instanceof Value.Binary only) {
+            attribution = Attribution.read(new ByteReader(only.bytes()));
+        }
         return new ConnectorEvent(
                 commit,
                 key,
@@ -366,20 +414,18 @@ public record ConnectorEvent(
                 writes,
                 member(before, CONCURRENT_INSERT) instanceof Value.Struct insert ? insert : null,
                 before == null && member(after, CONCURRENT_INSERT) instanceof Value.Struct winner ? winner : null,
-                member(after == null ? before : after, RECEIPT) instanceof Value.Binary sent
-                        ? SenderReceipt.decode(sent)
-                        : null);
+                receipt,
+                attribution);
     }
 
-    /** A document's own field of a reserved name is dropped, so that no writer can forge a receipt. */
-    private static Value stored(
-            Value.@Nullable Struct document, Value.@Nullable Struct insert, @Nullable SenderReceipt receipt) {
+    /** A document's own field of a reserved name is dropped, so that no writer can forge a receipt or an author. */
+    private static Value stored(Value.@Nullable Struct document, Value.@Nullable Struct insert, Value provenance) {
         Value.Struct stored = plain(document);
         if (stored == null) {
             return Value.NULL;
         }
         stored = insert == null ? stored : stored.with(CONCURRENT_INSERT, insert);
-        return receipt == null ? stored : stored.with(RECEIPT, receipt.encode());
+        return provenance instanceof Value.Missing ? stored : stored.with(RECEIPT, provenance);
     }
 
     private static Value member(Value.@Nullable Struct stored, String name) {

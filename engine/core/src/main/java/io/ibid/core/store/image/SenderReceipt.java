@@ -4,7 +4,6 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
-import io.ibid.core.value.Value;
 
 /**
  * How much of this store a remote peer had received at the time of a write that it has sent. A version vector tells
@@ -14,16 +13,11 @@ import io.ibid.core.value.Value;
  */
 public record SenderReceipt(PeerKey sender, StoreId store, long commit) {
 
-    Value encode() {
-        return new Value.Binary(new ByteWriter(64)
-                .bytes(sender.bytes())
-                .bytes(store.bytes())
-                .varint(commit)
-                .toByteArray());
+    void write(ByteWriter out) {
+        out.bytes(sender.bytes()).bytes(store.bytes()).varint(commit);
     }
 
-    static SenderReceipt decode(Value.Binary stored) {
-        ByteReader in = new ByteReader(stored.bytes());
+    static SenderReceipt read(ByteReader in) {
         return new SenderReceipt(
                 PeerKey.of(in.bytes(StoreIdentity.KEY_LENGTH)), StoreId.of(in.bytes(StoreId.LENGTH)), in.varint());
     }
