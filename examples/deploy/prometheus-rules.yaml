@@ -73,3 +73,8 @@ groups:
         for: 1h
         labels: {severity: warning}
         annotations: {summary: 'Work has waited on device {{ $labels.device }} for a day.'}
+      - alert: IbidWorkRefused
+        expr: ibid_server_refused_changes > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: 'Refused work in {{ $labels.database }} awaits a review, and expires after 30 days.'}

@@ -1,5 +1,6 @@
 package io.ibid.cli;
 
+import io.ibid.cli.admin.RefusedCommand;
 import io.ibid.cli.admin.AttachmentsCommand;
 import io.ibid.cli.admin.AuditCommand;
 import io.ibid.cli.admin.AuthorityCommand;
@@ -91,6 +92,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             KeysCommand.class,
             PermissionsCommand.class,
             RevocationsCommand.class,
+            RefusedCommand.class,
             ProvidersCommand.class,
             AuthorityCommand.class,
             DatabasesCommand.class,

@@ -84,6 +84,7 @@ class CoreArchitectureTest {
         IMPORTS.put("mesh", List.of("auth", "channel", "value", "env"));
         IMPORTS.put("revocation", List.of("auth", "channel", "store", "value", "env"));
         IMPORTS.put("redelivery", List.of("auth", "channel", "store", "crdt", "storage", "value", "env"));
+        IMPORTS.put("refusal", List.of("database", "sync", "store", "query", "crdt", "storage", "value", "env"));
         IMPORTS.put("salvage", List.of("attachment", "sync", "store", "storage", "value", "env"));
         IMPORTS.put("settings", List.of("query", "value", "env"));
         IMPORTS.put(

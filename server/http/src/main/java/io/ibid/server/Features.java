@@ -4,6 +4,7 @@ import static io.helidon.http.Method.DELETE;
 import static io.helidon.http.Method.GET;
 import static io.helidon.http.Method.POST;
 
+import io.ibid.server.admin.RefusedWorkHandler;
 import io.helidon.webserver.websocket.WsRouting;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
@@ -247,6 +248,10 @@ final class Features {
         routes.add(Route.database(GET, "/presence", PresenceHandler::send));
         routes.add(Route.database(GET, "/api/v5/mesh", MeshHandler::send));
         routes.add(Route.database(DELETE, "/api/v5/mesh/{peerKey}", new DevicesHandler(audit)::forget));
+        RefusedWorkHandler refused = new RefusedWorkHandler(audit);
+        routes.add(Route.database(GET, "/api/v5/refused", refused::list));
+        routes.add(Route.database(POST, "/api/v5/refused/{id}/accept", refused::accept));
+        routes.add(Route.database(DELETE, "/api/v5/refused/{id}", refused::dismiss));
     }
 
     private void addSync() {

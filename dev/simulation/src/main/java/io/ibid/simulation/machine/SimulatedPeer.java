@@ -1,5 +1,6 @@
 package io.ibid.simulation.machine;
 
+import io.ibid.core.refusal.RefusedWork;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
@@ -489,6 +490,14 @@ public final class SimulatedPeer {
         }
 
         private Database open(Env env, DatabaseConfig config) {
+            Database opened = openCore(env, config);
+            if (config.sync().isServer()) {
+                RefusedWork.installIn(opened);
+            }
+            return opened;
+        }
+
+        private Database openCore(Env env, DatabaseConfig config) {
             if (app == null) {
                 return new Database(env, config);
             }

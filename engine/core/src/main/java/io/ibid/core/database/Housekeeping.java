@@ -102,6 +102,7 @@ final class Housekeeping {
             if (database.sync().peers().all().size() < peersBefore) {
                 absentPeers.onPeersExpired();
             }
+            database.sync().access().refusalKeeper().expire();
             step(new ReportExpiry(
                     knownPeers(),
                     retentionMs,

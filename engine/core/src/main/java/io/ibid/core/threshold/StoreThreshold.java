@@ -232,7 +232,20 @@ public enum StoreThreshold implements Threshold {
     /** How many changes of user on one device are recorded. */
     RECORDED_USER_CHANGES(Range.limit(64)),
     /** The size of the merged documents that the review of a unit keeps. It merges the others again for each author. */
-    REVIEWED_DOCUMENT_BYTES(Range.tunable(16 << 20, 0, 2_000));
+    REVIEWED_DOCUMENT_BYTES(Range.tunable(16 << 20, 0, 2_000)),
+
+    // ---- refused work
+
+    /** From this size on, a server lists no further refused version of a user. */
+    REFUSED_USER_BYTES(Range.limit(16 << 20)),
+    /** The same bound for all users together. */
+    REFUSED_BYTES(Range.limit(256 << 20)),
+    /** How many concurrent refused versions of one document and author a server keeps. */
+    REFUSED_CONCURRENT_VERSIONS(Range.limit(16)),
+    /** How long a refused version stays listed. */
+    REFUSED_MS(Range.limit(30 * 24 * 3_600_000L)),
+    /** How long a server remembers that it has listed a version, and so does not list it again. */
+    REFUSED_REMEMBERED_MS(Range.limit(730 * 24 * 3_600_000L));
 
     @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
     private final Range range;

@@ -13,6 +13,7 @@ public enum ThresholdGroup {
     FEED(StoreThreshold.FEEDS),
     REPLICATION(StoreThreshold.LOG_FRAGMENT_BYTES),
     SELF_GRANT(StoreThreshold.RECORDED_LOGIN_BYTES),
+    REFUSAL(StoreThreshold.REFUSED_USER_BYTES),
     DISK(DiskThreshold.values()[0]),
     TABLE(DiskThreshold.TABLE_BLOCK_BYTES),
     SYNC(SyncThreshold.values()[0]),

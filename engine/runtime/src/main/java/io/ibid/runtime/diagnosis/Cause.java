@@ -78,6 +78,7 @@ public enum Cause {
             "Give the collection the scope SmallPeersOnly in user_collection_sync_scopes, on every server of the cell. Then remove its copies at the centre with EVICT, not DELETE. If it should reach the centre, give it the scope AllPeers."),
     NO_CENTRE(
             "Start every server of the cell with --connect and --subscribe. If it is no longer a cell, replace its SmallPeersOnly scopes by AllPeers."),
+    RIGHTS_OUTDATED("Connect this device to the server itself. A neighbour cannot bring it new rights."),
     PERMISSION_DENIED("Grant the permission at the identity provider, and let the device log in again."),
     SET_FAILING(
             "Correct the set's query at the login provider, and let the user log in again. If the store is damaged, repair that."),
@@ -89,6 +90,7 @@ public enum Cause {
             "Put the tenant into the id, such as _id.shop, and index that field. Compare it with = or IN in the read rules, or in every subscription to the collection."),
     UNDELIVERED_WORK(
             "Its author must be logged in and have the permission to write it. Otherwise give it up with DELETE FROM system:undelivered."),
+    REFUSED_WORK("Read it with ibid refused list, and accept or dismiss it. It expires after 30 days."),
     STRANDED_WORK(
             "Let its author log in on that device, with the permission to write it. Do not reset the device, which may have the only copy."),
     CONNECTOR_HALTED("Run ibid connectors show for the cause, and then ibid connectors resync."),

@@ -84,6 +84,9 @@ public final class AccessRules {
         route(ADMIN, "DELETE /api/v5/unreferenced-attachments");
         route(ADMIN, "GET /api/v4|v5/auth/revocations");
         route(ADMIN, "POST /api/v4|v5/auth/revocations");
+        route(ADMIN, "GET /api/v5/refused");
+        route(ADMIN, "POST /api/v5/refused/{id}/accept");
+        route(ADMIN, "DELETE /api/v5/refused/{id}");
         route(ADMIN, "GET /api/v5/auth/permissions");
         route(ADMIN, "GET /api/v5/auth/hold");
         route(ADMIN, "DELETE /api/v5/auth/hold");
@@ -136,6 +139,7 @@ public final class AccessRules {
         system(READ_ALL, "undelivered_by_device");
         system(DIAGNOSTICS, "logs", "support_bundles");
         sharedSystem(ADMIN, "revocations");
+        system(ADMIN, "refused");
     }
 
     private AccessRules() {}

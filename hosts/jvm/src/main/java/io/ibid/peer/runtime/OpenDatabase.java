@@ -3,6 +3,8 @@ package io.ibid.peer.runtime;
 import static io.ibid.runtime.threshold.SdkThreshold.CLOSE_DRAIN_MS;
 import static io.ibid.runtime.threshold.SdkThreshold.CLOSE_WORKERS_MS;
 
+import io.ibid.runtime.diagnosis.RefusedWorkCheck;
+import io.ibid.core.refusal.RefusedWork;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Clock;
@@ -171,9 +173,7 @@ public final class OpenDatabase implements AutoCloseable {
             if (options.server()) {
                 StoredSettings.load(options.databaseId(), database.parameters(), database.localState());
                 database.parametersChanged();
-                DeviceWorkCollection deviceWork = new DeviceWorkCollection(database);
-                database.store().register(deviceWork);
-                engine.diagnosis().addServerCheck(deviceWork::findings);
+                watchStuckWork();
             } else {
                 threads.timers().followPowerProfile(() -> parameters().isInBackground());
             }
@@ -273,6 +273,15 @@ public final class OpenDatabase implements AutoCloseable {
 
     void exitCall() {
         calls.exit();
+    }
+
+    /** The engine does not refer to these parts of a server, so that browsers need not load them. */
+    private void watchStuckWork() {
+        DeviceWorkCollection deviceWork = new DeviceWorkCollection(database);
+        database.store().register(deviceWork);
+        engine.diagnosis().addServerCheck(deviceWork::findings);
+        RefusedWork.installIn(database);
+        engine.diagnosis().addServerCheck(() -> RefusedWorkCheck.findings(database));
     }
 
     /** Returns the engine. Most of its parts are confined to the loop. */

@@ -1,5 +1,7 @@
 package io.ibid.server.metrics;
 
+import io.ibid.core.refusal.RefusedWork;
+import io.ibid.core.refusal.RefusedRow;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.sync.status.UndeliveredGroup;
 import io.ibid.core.sync.wire.SetAsideReason;
@@ -39,6 +41,8 @@ final class StuckWorkMeters {
     private final MultiGauge changes;
     private final MultiGauge ages;
     private volatile int devices;
+    private volatile int refused;
+    private volatile long refusedAgeMs;
 
     StuckWorkMeters(MeterRegistry registry, OpenDatabase database, Tags tags) {
         this.database = database;
@@ -48,6 +52,14 @@ final class StuckWorkMeters {
                 .register(registry);
         this.ages = MultiGauge.builder(PREFIX + "undelivered.age.seconds")
                 .description("Age of the oldest of them.")
+                .tags(tags)
+                .register(registry);
+        Gauge.builder(PREFIX + "refused.changes", this, meters -> meters.refused)
+                .description("Refused changes that await a review.")
+                .tags(tags)
+                .register(registry);
+        Gauge.builder(PREFIX + "refused.age.seconds", this, meters -> meters.refusedAgeMs / 1_000.0)
+                .description("Time since the oldest of them was listed.")
                 .tags(tags)
                 .register(registry);
         Gauge.builder(PREFIX + "undelivered.devices", this, meters -> meters.devices)
@@ -71,6 +83,9 @@ final class StuckWorkMeters {
                 ageRows.add(MultiGauge.Row.of(labels, ReportedWork.ageMs(groups.getFirst(), nowMs) / 1_000.0));
             });
         }
+        List<RefusedRow> rows = database.read(now -> RefusedWork.listed(now, nowMs));
+        refused = rows.size();
+        refusedAgeMs = rows.isEmpty() ? 0 : Math.max(0, nowMs - rows.getFirst().listedAtMs());
         devices = reports.size();
         changes.register(changeRows, /* overwrite= */ true);
         ages.register(ageRows, /* overwrite= */ true);

@@ -480,6 +480,54 @@ paths:
         '409': {description: '`http/conflict`: the peer is connected.', content: *failure}
         <<: *errors
 
+  /api/v5/refused:
+    get:
+      operationId: listRefusedWork
+      tags: [devices]
+      summary: List the oldest changes that the server has refused
+      x-manual: operations/monitoring.md#review-refused-work
+      x-role: admin
+      parameters: [{name: user, in: query, description: Lists only the rows of this user., schema: {type: string}}]
+      responses:
+        '200':
+          description: Up to 100 rows of `system:refused`, and the number of all.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [refused, total]
+                properties: {refused: {type: array, items: {type: object, additionalProperties: true}}, total: {type: integer}}
+        <<: *errors
+
+  /api/v5/refused/{id}/accept:
+    post:
+      operationId: acceptRefusedWork
+      tags: [devices]
+      summary: Merge a refused change
+      x-manual: operations/monitoring.md#review-refused-work
+      x-role: admin
+      parameters: &refusedId [{name: id, in: path, required: true, schema: {type: string}, example: 5d41402abc4b2a76b9719d911017c592}]
+      responses:
+        '200':
+          description: The change is stored, and syncs like any other.
+          content: &reviewedWork {application/json: {schema: {type: object, required: [id], properties: {id: {type: string}}}}}
+        '404': {description: The row is not listed., content: *failure}
+        '409': {description: '`http/conflict`: the change cannot be merged.', content: *failure}
+        <<: *errors
+
+  /api/v5/refused/{id}:
+    delete:
+      operationId: dismissRefusedWork
+      tags: [devices]
+      summary: Dismiss a refused change
+      x-manual: operations/monitoring.md#review-refused-work
+      x-role: admin
+      parameters: *refusedId
+      responses:
+        '200': {description: The server has dropped the change. The device keeps it., content: *reviewedWork}
+        '404': {description: The row is not listed., content: *failure}
+        <<: *errors
+
   /api/v5/sync/remote_execute:
     post: &remoteExecute
       operationId: remoteExecute

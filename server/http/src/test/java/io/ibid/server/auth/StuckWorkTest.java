@@ -3,6 +3,7 @@ package io.ibid.server.auth;
 import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import io.ibid.Ditto;
 import io.ibid.server.RealServer;
 import io.ibid.testkit.Wait;
@@ -56,6 +57,41 @@ final class StuckWorkTest {
         logIn("ann", "true");
         Wait.until(() -> query(REPORTED), "[]"::equals);
         assertThat(metrics()).doesNotContain("ibid_server_undelivered_changes{");
+    }
+
+    @Test
+    void the_office_accepts_the_order_that_a_former_user_has_left() {
+        logIn("cat", "false");
+        tablet.sync.start();
+        String id = awaitRefused();
+        assertThat(server.call("GET", "/api/v5/refused", null).body()).contains(id, "6000", "\"stored\":null", "\"total\":1");
+        assertThat(query("SELECT cause FROM system:sync_diagnosis")).contains("refused_work");
+        assertThat(metrics()).contains("ibid_server_refused_changes{database=\"demo\"} 1");
+
+        assertThat(server.call("POST", "/api/v5/refused/" + id + "/accept", null).statusCode()).isEqualTo(200);
+
+        assertThat(query("SELECT total FROM orders")).isEqualTo("[{total:6000}]");
+        assertThat(server.call("POST", "/api/v5/refused/" + id + "/accept", null).statusCode()).isEqualTo(404);
+        Wait.until(() -> rows(tablet, "SELECT * FROM system:undelivered").isEmpty());
+    }
+
+    @Test
+    void a_dismissal_stores_nothing_and_is_audited() {
+        logIn("ann", "false");
+        tablet.sync.start();
+        String id = awaitRefused();
+        assertThat(server.call("GET", "/api/v5/refused?user=bob", null).body()).contains("\"total\":0");
+        assertThat(server.call("DELETE", "/api/v5/refused/x", null).statusCode()).isEqualTo(404);
+
+        assertThat(server.call("DELETE", "/api/v5/refused/" + id, null).statusCode()).isEqualTo(200);
+
+        assertThat(List.of(query("SELECT * FROM system:refused"), query("SELECT * FROM orders"))).containsOnly("[]");
+        Wait.until(() -> server.call("GET", "/api/v5/audit", null).body().contains("refused.dismiss"));
+    }
+
+    private String awaitRefused() {
+        Wait.until(() -> !rows(server, "SELECT _id FROM system:refused").isEmpty());
+        return query("SELECT _id FROM system:refused").replaceAll("\\[\\{_id:|}]", "");
     }
 
     @Test

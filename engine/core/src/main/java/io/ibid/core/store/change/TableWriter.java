@@ -1,5 +1,6 @@
 package io.ibid.core.store.change;
 
+import io.ibid.core.store.image.RefusedTable;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.ManyWriters;
 import io.ibid.core.crdt.VersionVector;
@@ -54,6 +55,10 @@ final class TableWriter {
     private final IndexTable indexes;
     private final FirstArrivalTable firstArrivals;
     private final boolean trustsReferences;
+
+    /** Read on first use. */
+    private @Nullable Boolean hasRefusedWork;
+
     private final TreeSet<String> collections = new TreeSet<>();
     private final TreeMap<Integer, long[]> countChanges = new TreeMap<>();
     private final TreeMap<Integer, Long> reaped = new TreeMap<>();
@@ -155,6 +160,9 @@ final class TableWriter {
         boolean addsWork = stub != null && !(after.mayHaveTokens() && pending.isLocalSeed());
         new UndeliveredBlobTable(base)
                 .write(batch, addsWork ? commit : 0, References.of(before), before, pending, after.mayHaveTokens());
+        if (node.isServer() && pending.isTombstone() && (before == null || !before.isTombstone())) {
+            eraseRefused(key);
+        }
         expiry(collection, id, before, after);
         count(collection, before == null ? 0 : before.flags(), after.flags());
         updateEviction(collection, id, before, stub, vv);
@@ -220,11 +228,24 @@ final class TableWriter {
         Eviction before = base.eviction(collection, id);
         if (record != null) {
             remove(collection, record);
+            if (node.isServer()) {
+                eraseRefused(key);
+            }
         } else if (before != null && before.commit() > 0) {
             batch.removeOnce(Keys.change(collection, before.commit(), id));
         }
         batch.put(Keys.change(collection, commit, id), new ChangeValue(true, 0).encode());
         put(collection, id, before, new Eviction(commit, stub));
+    }
+
+    /** The refused versions of a document hold its values, so they must not outlast it. */
+    private void eraseRefused(DocumentKey key) {
+        if (hasRefusedWork == null) {
+            hasRefusedWork = !RefusedTable.isEmpty(base.snapshot());
+        }
+        if (hasRefusedWork) {
+            RefusedTable.erasure(base.snapshot(), key).forEach(put -> put.writeTo(batch, commit));
+        }
     }
 
     /** Lists a stored document as evicted at this commit, so that the next RESUME names it. */

@@ -1,5 +1,6 @@
 package io.ibid.core.store.image;
 
+import java.util.function.BiPredicate;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.record.Keys;
@@ -42,6 +43,16 @@ public final class LocalStateTable {
         }
     }
 
+    /** Visits the entries from a name on, until the visitor returns false. */
+    static void scan(Snapshot snapshot, String namespace, String from, BiPredicate<String, Value> visitor) {
+        try (Cursor cursor = snapshot.scan(key(namespace, from), Keys.after(prefix(namespace).toByteArray()), false)) {
+            boolean continues = true;
+            while (continues && cursor.next()) {
+                continues = visitor.test(name(cursor.key()), value(cursor.value()));
+            }
+        }
+    }
+
     public static boolean isEmpty(Snapshot snapshot, String namespace) {
         byte[] prefix = prefix(namespace).toByteArray();
         try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
@@ -49,13 +60,13 @@ public final class LocalStateTable {
         }
     }
 
-    /** Returns the total size of the keys and encoded values, without the {@link SetRows}, which have their own bounds. */
+    /** Returns the total size of the keys and encoded values, without the {@link SetRows} and the {@link RefusedTable}, which have their own bounds. */
     public static long bytes(Snapshot snapshot) {
         long bytes = 0;
         byte[] table = {Keys.LOCAL_STATE};
         try (Cursor cursor = snapshot.scan(table, Keys.after(table), false)) {
             while (cursor.next()) {
-                bytes += SetRows.contains(cursor.key())
+                bytes += SetRows.contains(cursor.key()) || RefusedTable.contains(cursor.key())
                         ? 0
                         : cursor.key().length + afterCommit(cursor.value()).remaining();
             }

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.peer;
 
+import io.ibid.core.store.decision.RefusalKeeper;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
@@ -42,6 +43,7 @@ public final class Access {
     private final VersionVerifier verifier;
     private Role role;
     private SyncScopes scopes = new SyncScopes(new TreeMap<>());
+    private volatile RefusalKeeper refusalKeeper = RefusalKeeper.NONE;
     private volatile Login login = Login.NONE;
     private volatile Permissions own = Permissions.ALL;
     private volatile @Nullable VersionSigner signer;
@@ -78,6 +80,15 @@ public final class Access {
     /** Returns whether this peer has the role of a server towards the remote peer. */
     public boolean serves(RemotePeer remote) {
         return !isDevice() && !remote.isUpstream();
+    }
+
+    public RefusalKeeper refusalKeeper() {
+        return refusalKeeper;
+    }
+
+    /** Called before sync starts. */
+    public void setRefusalKeeper(RefusalKeeper keeper) {
+        refusalKeeper = keeper;
     }
 
     public SyncScopes scopes() {

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.store.decision.RefusalKeeper;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.removal.SelfGrantReview;
 import io.ibid.core.store.change.Change;
@@ -45,6 +46,7 @@ final class StagedUnit implements IncomingUnit {
     private final @Nullable UnitPrebuild prebuild;
     private final @Nullable SelfGrantReview review;
 
+    private final RefusalKeeper.Collector refusedWork;
     private final Refusals refusals = new Refusals();
     private final List<Message.NeededDocument> staleAtSender = new ArrayList<>();
     private long commit;
@@ -69,11 +71,13 @@ final class StagedUnit implements IncomingUnit {
             HistoryUpdate history,
             long report,
             @Nullable UnitPrebuild prebuild,
-            @Nullable SelfGrantReview review) {
+            @Nullable SelfGrantReview review,
+RefusalKeeper.Collector refusedWork) {
         if (prebuild != null && review != null) {
             throw new AssertionError("prebuilt documents would bypass the review of " + remote.peerKey());
         }
         this.review = review;
+        this.refusedWork = refusedWork;
         this.prebuild = prebuild;
         this.remote = remote;
         this.received = received;
@@ -172,7 +176,7 @@ final class StagedUnit implements IncomingUnit {
 
     /** Decides on a batch of a progressive backfill, under the write lock. */
     Proposal decideBatch(Head head) {
-        Proposal proposal = propose(head);
+        Proposal proposal = refusedWork.review(head, this, refusals, propose(head));
         commit = proposal instanceof Change change && change.makesCommit() ? change.commitAfter(head.commitId()) : 0;
         return proposal;
     }

@@ -360,6 +360,7 @@ final class UnitApplier {
         }
         hasUnrequestedBases = wanted.size() < need.total();
         lanes.dropFromUnit(wanted);
+        writer.onRequested(wanted);
         context.session().send(new Message.Need(wanted));
     }
 

@@ -1,5 +1,7 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.store.decision.RefusalKeeper;
 import io.ibid.core.removal.SelfGrantReview;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
@@ -26,6 +28,7 @@ final class UnitWriter {
     private final EvictedCopyFilter copies;
     private final SessionAuthors authors = new SessionAuthors();
 
+    private final RefusalKeeper.Collector refusedWork;
     private long lastCommitWallMs;
     private long causalGaps;
 
@@ -35,6 +38,10 @@ final class UnitWriter {
         this.evictions = evictions;
         this.setAside = setAside;
         this.copies = copies;
+        RemotePeer sender = context.remote();
+        this.refusedWork = context.access().serves(sender)
+                ? context.access().refusalKeeper().collectFrom(sender.peerKey(), sender.grant().userId())
+                : RefusalKeeper.Collector.NONE;
     }
 
     /** Returns whether a write is in flight. It may outlast the session. */
@@ -71,7 +78,8 @@ final class UnitWriter {
                 context.historyUpdate(token),
                 setAside.nextReport(),
                 prebuild,
-                newReview());
+                newReview(),
+refusedWork);
     }
 
     /** A regional server undoes nothing that its upstream has accepted. */
@@ -103,6 +111,7 @@ final class UnitWriter {
                     context.progress().onUnconfirmed(unit.commit());
                 }
                 if (isApplied(decided)) {
+                    refusedWork.onApplied();
                     setAside.report(unit.refusals(), unit.report());
                 }
                 try {
@@ -131,6 +140,10 @@ final class UnitWriter {
             throw new AssertionError("the requested copies change while the writer reads them: " + context.session());
         }
         copies.requestUnlessHiddenCopies(unit.copies());
+    }
+
+    void onRequested(List<Message.NeededDocument> documents) {
+        documents.forEach(document -> refusedWork.onRequested(document.key()));
     }
 
     static boolean isApplied(Decided decided) {

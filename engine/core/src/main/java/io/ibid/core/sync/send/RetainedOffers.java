@@ -255,6 +255,8 @@ final class RetainedOffers {
             }
             if (!mayWrite && !remote.isServer()) {
                 sendSigned(key, wanted == Step.START ? Step.FIRST_DIGEST : wanted, permitted);
+            } else if (wanted != Step.START && !mayWrite) {
+                sendForReview(key, wanted, all, permitted);
             } else if (wanted != Step.START) {
                 send(key, wanted, permitted);
             } else if (mayWrite && !permitted.isEmpty()) {
@@ -262,6 +264,17 @@ final class RetainedOffers {
                 send(key, isSentAtOnce ? Step.COPY_IF_SELECTED : Step.FIRST_DIGEST, permitted);
             } else if (remote.isServer()) {
                 ask(key, all, permitted);
+            }
+        }
+
+        /** Responds to a server that requests work which the login may not write, usually to list it as refused. */
+        private void sendForReview(DocumentKey key, Step step, List<Copy> all, List<Copy> permitted) {
+            // The request has also dropped the signed versions of a copy that no single signature covers.
+            permitted.stream().filter(copy -> relay.signatureOf(snapshot, copy) == null).forEach(copy -> writeSigned(copy, false));
+            send(key, step, permitted);
+            if (permitted.isEmpty() && !all.isEmpty()) {
+                refused.put(key, offer(Step.OWN_EVENTS_DIGEST, all));
+                scheduleRetry();
             }
         }
 
@@ -476,7 +489,7 @@ final class RetainedOffers {
     private Stream<DocumentKey> toRetry() {
         return refused.entrySet().stream()
                 .filter(each -> each.getValue().isOfOthers
-                        || (each.getValue().step == Step.OWN_EVENTS_DIGEST
+                        || ((each.getValue().step == Step.OWN_EVENTS_DIGEST || !context.access().mayWriteTo(remote, each.getKey()))
                                 && !context.access().mayReceive(each.getKey())))
                 .map(Map.Entry::getKey);
     }

@@ -13,6 +13,7 @@ import { Keys } from './keys.js';
 import { Monitoring } from './monitoring.js';
 import { Permissions } from './permissions.js';
 import { Providers } from './providers.js';
+import { RefusedWork } from './refused.js';
 import { Revocations } from './revocations.js';
 import { Settings } from './settings.js';
 import { Undo } from './undo.js';
@@ -23,6 +24,7 @@ const GROUPS = {
     { id: 'monitoring', title: 'Monitoring', icon: 'activity', role: 'read', component: Monitoring },
     { id: 'cluster', title: 'Cluster', icon: 'server', role: 'operator', component: Cluster },
     { id: 'audit', title: 'Audit log', icon: 'list', role: 'admin', component: Audit },
+    { id: 'refused', title: 'Refused work', icon: 'shield', role: 'admin', component: RefusedWork },
     { id: 'undo', title: 'Undo', icon: 'undo', role: 'admin', component: Undo },
     { id: 'backup', title: 'Backup', icon: 'archive', role: 'admin', component: Backup },
     { id: 'feeds', title: 'Change feeds', icon: 'plug', role: 'admin', component: Feeds },

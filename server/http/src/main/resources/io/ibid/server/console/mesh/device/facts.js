@@ -125,6 +125,7 @@ function combine(node, mesh, observed, answered) {
     ...(answered ? figuresOfAnswer(answered) : report && figuresOfReport(report)),
     findings: [...withObserver(observed.findings, mesh.self), ...withObserver(answered?.findings.filter((row) => !isObservedToo(row)), node.peerKey)],
     undelivered: answered?.undelivered ?? [],
+    reportedWork: asList(report?.undelivered).map(asObject),
     degradations: [
       ...withObserver(observed.degradations, mesh.self),
       ...withObserver(answered?.degradations.filter((row) => row.peerKey !== mesh.self), node.peerKey),

@@ -1,5 +1,5 @@
 // The cards that show a device's problems.
-import { formatTime, plural } from '../../format.js';
+import { formatAge, formatTime, plural } from '../../format.js';
 import { html } from '../../html.js';
 import { Card, Icon, JsonValue, Notice, Properties, Table } from '../../ui/index.js';
 import { DeviceLink } from '../labels.js';
@@ -52,7 +52,15 @@ const UNDELIVERED = [
   { title: 'Why', cell: (row) => REASONS.get(row.reason) ?? asText(row.reason) },
 ];
 
-export function NotSyncing({ mesh, node, degradations, undelivered }) {
+/** The columns for the undelivered work in a device's last report, which remains while the device is offline. */
+const REPORTED = [
+  { title: 'Reported changes', cell: (row) => asText(row.count ?? '') },
+  { title: 'User', cell: (row) => (row.carried === true ? 'Other devices' : asText(row.user_id ?? '')) },
+  { title: 'Why', cell: (row) => REASONS.get(row.reason) ?? asText(row.reason ?? '') },
+  { title: 'Oldest', class: 'nowrap', cell: (row) => (Number.isSafeInteger(row.since) ? formatAge(row.since) : '') },
+];
+
+export function NotSyncing({ mesh, node, degradations, undelivered, reportedWork }) {
   const counts = COUNTERS.map(([group, reason, meaning]) => [node.sync?.[group]?.[reason], meaning]).filter(([count]) => count > 0);
   const route = (row) => html`<${DeviceLink} mesh=${mesh} peerKey=${row.senderPeerKey} /> → <${DeviceLink} mesh=${mesh} peerKey=${row.receiverPeerKey} />`;
   const columns = [
@@ -64,8 +72,9 @@ export function NotSyncing({ mesh, node, degradations, undelivered }) {
   return html`
     <${Card} title="Not syncing" flush>
       ${degradations.length > 0 && html`<${Table} class="device-degradations" label="Documents that do not sync" columns=${columns} rows=${degradations} />`}
+      ${reportedWork.length > 0 && html`<${Table} class="device-reported" label="Reported work" columns=${REPORTED} rows=${reportedWork} />`}
       ${undelivered.length > 0 && html`<${Table} class="device-degradations" label="Undelivered work" columns=${UNDELIVERED} rows=${undelivered} />`}
-      ${(counts.length > 0 || degradations.length + undelivered.length === 0) &&
+      ${(counts.length > 0 || degradations.length + undelivered.length + reportedWork.length === 0) &&
       html`
         <div class="card-body">
           <${Properties} entries=${counts.map(([count, meaning]) => [meaning, `${plural(count, 'document')} in this session`])} />

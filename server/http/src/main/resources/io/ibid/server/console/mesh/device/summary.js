@@ -103,7 +103,7 @@ export function Summary({ mesh, node, facts }) {
     <${Figures} node=${node} links=${links} facts=${facts} />
     <div class="device-grid">
       <${Findings} mesh=${mesh} node=${node} facts=${facts} />
-      <${NotSyncing} mesh=${mesh} node=${node} degradations=${facts.degradations} undelivered=${facts.undelivered} />
+      <${NotSyncing} mesh=${mesh} node=${node} degradations=${facts.degradations} undelivered=${facts.undelivered} reportedWork=${facts.reportedWork} />
     </div>
     <div class="device-grid">
       <${Card} title="Subscriptions"><${Subscriptions} node=${node} subscriptions=${facts.subscriptions} /><//>

@@ -1,0 +1,77 @@
+package io.ibid.core.refusal;
+
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.query.data.Row;
+import io.ibid.core.store.change.IncomingUnit;
+import io.ibid.core.store.change.Reception;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.value.Value;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A refused version that an operator has accepted, with the rules for merging it.
+ *
+ * @param sender the server's own store, so that every device is sent the result, the author's too
+ */
+record AcceptedUnit(StoreId sender, DocumentKey key, Delta delta) implements IncomingUnit, Reception {
+    @Override
+    public Deltas open() {
+        return new Deltas() {
+            private boolean isRead;
+
+            @Override
+            public @Nullable Staged next() {
+                Staged next = isRead ? null : again(0);
+                isRead = true;
+                return next;
+            }
+
+            @Override
+            public Staged again(int position) {
+                return new Staged(key, delta);
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    @Override
+    public List<SidePut> sidePuts() {
+        return List.of();
+    }
+
+    @Override
+    public Reception reception() {
+        return this;
+    }
+
+    @Override
+    public Settlement settlement() {
+        return Settlement.ALL_EDITS;
+    }
+
+    /** The author may have copied the token of an attachment without the right to read it. */
+    @Override
+    public boolean trustsReferences() {
+        return false;
+    }
+
+    @Override
+    public Interest interest(String collection) {
+        return Interest.ALL;
+    }
+
+    @Override
+    public boolean selects(String collection, Row row) {
+        return true;
+    }
+
+    @Override
+    public boolean selectsDeleted(DocumentKey deleted, Value.Struct last) {
+        return true;
+    }
+}
