@@ -110,10 +110,15 @@ class RefusedWorkTest {
         assertThat(lab.labels()).filteredOn("NEED"::equals).hasSize(1);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"ann", "cat"})
-    void accepted_hidden_work_leaves_the_device_within_the_session(String nextUser) {
-        SimulatedPeer tablet = hideWork(nextUser);
+    @Test
+    void a_former_users_work_is_never_listed_under_the_next_user() {
+        hideWork("cat");
+        assertThat(rows()).noneMatch(row -> row.get("user_id").equals(Value.of("cat")));
+    }
+
+    @Test
+    void accepted_hidden_work_leaves_the_device_within_the_session() {
+        SimulatedPeer tablet = hideWork("ann");
         accept(onlyId());
         lab.run(120_000);
         assertThat(total(server, "ann/1")).isEqualTo("6000");

@@ -192,6 +192,11 @@ final class RefusalCollector implements RefusalKeeper.Collector {
     }
 
     @Override
+    public boolean wasRequested(DocumentKey document) {
+        return requested.contains(document);
+    }
+
+    @Override
     public void onApplied() {
         if (found.isEmpty()) {
             return;

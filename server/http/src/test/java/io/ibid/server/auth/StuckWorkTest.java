@@ -60,8 +60,8 @@ final class StuckWorkTest {
     }
 
     @Test
-    void the_office_accepts_the_order_that_a_former_user_has_left() {
-        logIn("cat", "false");
+    void the_office_accepts_an_order_whose_author_has_lost_the_right() {
+        logIn("ann", "false");
         tablet.sync.start();
         String id = awaitRefused();
         assertThat(server.call("GET", "/api/v5/refused", null).body()).contains(id, "6000", "\"stored\":null", "\"total\":1");

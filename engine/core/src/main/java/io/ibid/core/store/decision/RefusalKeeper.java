@@ -30,6 +30,11 @@ public interface RefusalKeeper {
         /** Called for each document that a NEED has named. */
         default void onRequested(DocumentKey document) {}
 
+        /** Whether the document comes on request, in place of a version that was refused. */
+        default boolean wasRequested(DocumentKey document) {
+            return false;
+        }
+
         /** Called once the last reviewed unit is durable. */
         default void onApplied() {}
     }

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.store.decision.RefusalKeeper;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
@@ -39,6 +40,7 @@ final class AcceptancePolicy implements Reception {
     private final Permissions remoteRightsAtStart;
     private final RemotePeer remote;
     private final SignatureRules signatures;
+    private final RefusalKeeper.Collector refusedWork;
     private final boolean resurrects;
     private final Set<ContentHash> skippedVersions;
     private final SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
@@ -56,6 +58,11 @@ final class AcceptancePolicy implements Reception {
     private @Nullable Predicate<Actor> senderActors;
 
     AcceptancePolicy(ReceiveContext context) {
+        this(context, RefusalKeeper.Collector.NONE);
+    }
+
+    AcceptancePolicy(ReceiveContext context, RefusalKeeper.Collector refusedWork) {
+        this.refusedWork = refusedWork;
         SyncHost host = context.host();
         SortedSet<QueryKey> complete = context.registry().causallyCompleteQueries();
         access = host.access();
@@ -82,9 +89,10 @@ final class AcceptancePolicy implements Reception {
         return access.mayWrite(remote, remote.permissionsAtHead(), key) && access.mayReceive(key);
     }
 
+    /** A sender takes the request for a refused version as a sign that it has the right. */
     @Override
     public boolean isNewlyForbidden(DocumentKey key) {
-        return (remote.followsSets() || access.mayWrite(remote, remote.grant().permissions(), key))
+        return (remote.followsSets() || refusedWork.wasRequested(key) || access.mayWrite(remote, remote.grant().permissions(), key))
                 && !access.mayWrite(remote, remote.permissionsAtHead(), key);
     }
 

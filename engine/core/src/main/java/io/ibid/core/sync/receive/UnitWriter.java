@@ -69,7 +69,7 @@ final class UnitWriter {
         return new StagedUnit(
                 context.remote(),
                 context.progress().received(),
-                new AcceptancePolicy(context),
+                new AcceptancePolicy(context, refusedWork),
                 authors.ofUnit(context.remote(), context.wallMs()),
                 segments,
                 evictions.unconfirmedAt(forgetSeen),

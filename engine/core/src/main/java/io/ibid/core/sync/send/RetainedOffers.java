@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A copy is sent only if the last login of its author may write the document, and either this peer's login may too, or
  * the copy {@linkplain RelayPolicy#signedVersionsOf passes in signed versions}. Of any other copy, a server is only asked whether it has the changes already: by a digest of this store's own events. A
- * server that responds with NEED has admitted this peer's write, so only the author's login restricts the copy then.
+ * server responds with NEED if it admits the write, or wants to list it as refused.
  *
  * <p>A carried copy has usually reached the server on another path, so a server too gets its digest first, and no CUT waits
  * for that. A neighbour is offered only the carried copies that it selects, each once.
@@ -267,12 +267,23 @@ final class RetainedOffers {
             }
         }
 
-        /** Responds to a server that requests work which the login may not write, usually to list it as refused. */
+        /**
+         * Responds to a server that requests work which the login may not write, to list it as refused. Another user's
+         * unsigned copy stays here, because the server would take it for the present user's.
+         */
         private void sendForReview(DocumentKey key, Step step, List<Copy> all, List<Copy> permitted) {
-            // The request has also dropped the signed versions of a copy that no single signature covers.
-            permitted.stream().filter(copy -> relay.signatureOf(snapshot, copy) == null).forEach(copy -> writeSigned(copy, false));
-            send(key, step, permitted);
-            if (permitted.isEmpty() && !all.isEmpty()) {
+            List<Copy> sent = new ArrayList<>();
+            for (Copy copy : permitted) {
+                boolean isSigned = relay.signatureOf(snapshot, copy) != null;
+                if (!isSigned) {
+                    writeSigned(copy, false); // the request has dropped these versions from the unit too
+                }
+                if (isSigned || isPresent(copy) || copy.isCarried()) {
+                    sent.add(copy);
+                }
+            }
+            send(key, step, sent);
+            if (sent.isEmpty() && !all.isEmpty()) {
                 refused.put(key, offer(Step.OWN_EVENTS_DIGEST, all));
                 scheduleRetry();
             }
