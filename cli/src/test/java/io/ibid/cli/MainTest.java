@@ -69,6 +69,7 @@ class MainTest {
                         "peer",
                         "permissions",
                         "providers",
+                        "refused",
                         "restore",
                         "revocations",
                         "schema",

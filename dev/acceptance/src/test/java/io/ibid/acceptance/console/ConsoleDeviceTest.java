@@ -181,6 +181,7 @@ class ConsoleDeviceTest {
         browser.awaitText("Reported");
         assertThat(browser.text()).contains("SELECT * FROM `orders`", "_id.shop == 'north'", "Sampled");
         assertThat(browser.text()).doesNotContain("unknown time");
+        assertThat(browser.find("[aria-label='Reported work']").getText()).contains("ann", "No permission to write");
         browser.resize(390, 1200);
         browser.screenshot("device-offline-narrow");
         browser.reset();
@@ -227,6 +228,18 @@ class ConsoleDeviceTest {
     }
 
     /** Stores an archive as a device uploads it, with one gzip member for each log file. */
+    @Test
+    @Order(8)
+    void refused_work_is_shown_and_accepted(ConsoleBrowser browser) {
+        browser.open(server, "/admin/refused");
+        browser.awaitText("No document");
+        assertThat(browser.find("tbody").getText()).contains("ann", "notes", "<script>alert(2)");
+        browser.assertAccessible();
+        browser.press("Accept");
+        browser.press("Accept the change");
+        browser.awaitText("No refused work awaits a review");
+    }
+
     private static void replaceLog(String... files) throws IOException {
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         for (String file : files) {

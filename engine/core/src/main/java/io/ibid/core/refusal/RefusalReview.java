@@ -41,7 +41,7 @@ public final class RefusalReview {
             outcome = Outcome.NOT_LISTED;
             return Change.NOTHING;
         }
-        Proposal proposal = head.unit(new AcceptedUnit(head.storeId(), row.details().document(), delta));
+        Proposal proposal = head.unit(new AcceptedUnit(head.storeId(), row.details().document(), delta, row.details().userId(), head.wallMs()));
         boolean isMerged = proposal instanceof Change change && change.makesCommit();
         outcome = isMerged ? Outcome.DONE : Outcome.UNMERGEABLE;
         return isMerged ? proposal : Change.NOTHING;

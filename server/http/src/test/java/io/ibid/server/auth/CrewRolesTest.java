@@ -119,6 +119,22 @@ final class CrewRolesTest {
     }
 
     @Test
+    void a_tablet_behind_a_relay_says_that_its_rights_may_be_outdated() throws IOException {
+        provider.replies(200, LOGIN.replace("USER", "dan").replace("'orders': ['true']", "'orders': ['_id.user IN {{me}}']"));
+        Ditto dan = ShopFixture.till(folder.resolve("dan"), ShopFixture.url(server));
+        tablets.add(dan);
+        ShopFixture.logIn(dan);
+        rows(server, "INSERT INTO roster DOCUMENTS ({'_id': 'dan'})");
+        server.close();
+        server = ShopFixture.server(folder, provider);
+
+        start(dan, List.of(start(loggedIn("eve"), List.of())));
+
+        Wait.untilAsserted(() -> assertThat(rows(dan, "SELECT * FROM system:sync_diagnosis").toString())
+                .contains("rights_outdated", "has no membership", "Connect this device to the server itself"));
+    }
+
+    @Test
     void changes_cross_the_readers_under_their_signers_present_rights() {
         insert(bob, "orders", "bob", 1);
         insert(purser, "refunds", "pam", 1);

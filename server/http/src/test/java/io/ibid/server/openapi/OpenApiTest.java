@@ -119,6 +119,7 @@ final class OpenApiTest {
             int status = switch (operation.id()) {
                 case "recoverDatabase" -> 400; // only a cluster can
                 case "skipFeedEvent" -> 409; // the feed of the examples has no event
+                case "acceptRefusedWork", "dismissRefusedWork" -> 404; // StuckWorkTest runs them on real rows
                 case "undo" -> 409; // it needs an archive, with which UndoCommandTest runs it
                 // These need PostgreSQL, with which ConnectorsCommandTest runs them.
                 case "createConnector" -> 400;

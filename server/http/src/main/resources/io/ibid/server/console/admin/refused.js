@@ -19,7 +19,7 @@ function Actions({ row, onDecided }) {
   const question = {
     title: 'Accept this change?',
     message: 'The server stores it although its sender may not write the document, and it syncs to all devices.',
-    action: 'Accept',
+    action: 'Accept the change',
     onConfirm: accept,
   };
   return html`
