@@ -1,6 +1,5 @@
 package io.ibid.cli;
 
-import io.ibid.cli.admin.RefusedCommand;
 import io.ibid.cli.admin.AttachmentsCommand;
 import io.ibid.cli.admin.AuditCommand;
 import io.ibid.cli.admin.AuthorityCommand;
@@ -13,6 +12,7 @@ import io.ibid.cli.admin.KeysCommand;
 import io.ibid.cli.admin.LimitsCommand;
 import io.ibid.cli.admin.PermissionsCommand;
 import io.ibid.cli.admin.ProvidersCommand;
+import io.ibid.cli.admin.RefusedCommand;
 import io.ibid.cli.admin.RevocationsCommand;
 import io.ibid.cli.admin.StatusCommand;
 import io.ibid.cli.admin.SubscriptionsCommand;

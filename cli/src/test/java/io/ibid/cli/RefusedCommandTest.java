@@ -2,17 +2,17 @@ package io.ibid.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.DeltaCodec;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.store.image.RefusedTable;
 import io.ibid.core.store.image.RefusedVersion;
 import io.ibid.core.store.image.SidePut;
-import io.ibid.core.crdt.Delta;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.DatabaseOptions;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
@@ -41,12 +41,17 @@ final class RefusedCommandTest {
             String id = refuse(database, device, "ann", "tea");
             refuse(database, device, "bob b", "gin");
             refuse(database, device, "bob b", "rum");
-            assertThat(ibid(server, "refused", "list", "--user", "ann")).contains("tea").doesNotContain("gin");
+            assertThat(ibid(server, "refused", "list", "--user", "ann"))
+                    .contains("tea")
+                    .doesNotContain("gin");
 
             assertThat(ibid(server, "refused", "accept", id)).contains("Accepted " + id);
-            assertThat(ibid(server, "refused", "dismiss", "--user", "bob b").lines()).hasSize(2);
+            assertThat(ibid(server, "refused", "dismiss", "--user", "bob b").lines())
+                    .hasSize(2);
 
-            assertThat(ibid(server, "dql", "SELECT * FROM orders")).contains("tea").doesNotContain("gin", "rum");
+            assertThat(ibid(server, "dql", "SELECT * FROM orders"))
+                    .contains("tea")
+                    .doesNotContain("gin", "rum");
             assertThat(ibid(server, "refused", "list")).doesNotContain("tea", "gin", "rum");
         }
     }
@@ -56,8 +61,11 @@ final class RefusedCommandTest {
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(root.resolve("server/demo"), "demo"));
                 Server server = Server.start(database, new ServerOptions("127.0.0.1", 0).operatorKey(API_KEY))) {
             long sinceMs = database.clock().wallMs() - 5 * 3_600_000;
-            execute(database, ("INSERT INTO __small_peer_info DOCUMENTS ({'_id': '%s', 'device_name': 'galley',"
-                    + " 'undelivered': [{'reason': 'otherUser', 'user_id': 'ann', 'count': 3, 'since': %d}]})").formatted(database.peerKey(), sinceMs));
+            execute(
+                    database,
+                    ("INSERT INTO __small_peer_info DOCUMENTS ({'_id': '%s', 'device_name': 'galley',"
+                                    + " 'undelivered': [{'reason': 'otherUser', 'user_id': 'ann', 'count': 3, 'since': %d}]})")
+                            .formatted(database.peerKey(), sinceMs));
             assertThat(ibid(server, "status")).containsPattern("galley +ann +otherUser +3 +5 hours");
         }
     }
@@ -69,8 +77,10 @@ final class RefusedCommandTest {
         Delta delta = device.read(now -> now.record(key).document().extract(Known.NOTHING));
         long nowMs = server.clock().wallMs();
         String id = RefusedTable.newId(key, 1, delta.vv(), nowMs);
-        RefusedVersion version = new RefusedVersion(id, 1, delta.vv(), nowMs, new RefusedVersion.Details(key, user, device.peerKey(), device.peerKey(), 1));
-        List<SidePut> puts = new ArrayList<>(RefusedTable.replacement(RefusedTable.hashOf(key), List.of(), List.of(version)));
+        RefusedVersion version = new RefusedVersion(
+                id, 1, delta.vv(), nowMs, new RefusedVersion.Details(key, user, device.peerKey(), device.peerKey(), 1));
+        List<SidePut> puts =
+                new ArrayList<>(RefusedTable.replacement(RefusedTable.hashOf(key), List.of(), List.of(version)));
         puts.add(RefusedTable.putDelta(id, DeltaCodec.encode(delta)));
         server.write("the test", head -> head.localState(puts));
         return id;
@@ -85,7 +95,9 @@ final class RefusedCommandTest {
         all.addAll(List.of("--url", "http://127.0.0.1:" + server.port(), "--api-key", API_KEY));
         StringWriter out = new StringWriter();
         StringWriter errors = new StringWriter();
-        assertThat(Main.run(new PrintWriter(out), new PrintWriter(errors), all.toArray(String[]::new))).as(errors::toString).isZero();
+        assertThat(Main.run(new PrintWriter(out), new PrintWriter(errors), all.toArray(String[]::new)))
+                .as(errors::toString)
+                .isZero();
         return out.toString();
     }
 }

@@ -45,10 +45,16 @@ public final class RefusedCommand extends ResourceCommand {
     @Parameters(index = "1..*", paramLabel = "ID", description = "The _id of each row to accept or dismiss.")
     private List<String> ids = new ArrayList<>();
 
-    @Option(names = "--user", paramLabel = "ID", description = "List only this user's rows, or accept or dismiss all of them.")
+    @Option(
+            names = "--user",
+            paramLabel = "ID",
+            description = "List only this user's rows, or accept or dismiss all of them.")
     private @Nullable String user;
 
-    @Option(names = "--database", paramLabel = "ID", description = "The database. Default: the one that --url addresses.")
+    @Option(
+            names = "--database",
+            paramLabel = "ID",
+            description = "The database. Default: the one that --url addresses.")
     private @Nullable String database;
 
     @Override
@@ -88,13 +94,15 @@ public final class RefusedCommand extends ResourceCommand {
     private void list(ApiClient api) {
         Value.Struct page = page(api);
         printList(page.get("refused"), COLUMNS);
-        if (page.get("total") instanceof Value.Int(long total) && total > rowsOf(page).size()) {
+        if (page.get("total") instanceof Value.Int(long total)
+                && total > rowsOf(page).size()) {
             err().println("These are the oldest of " + total + " rows. SELECT * FROM system:refused reads all.");
         }
     }
 
     private Value.Struct page(ApiClient api) {
-        return api.call("GET", PATH + (user == null ? "" : "?user=" + URLEncoder.encode(user, StandardCharsets.UTF_8)), null);
+        return api.call(
+                "GET", PATH + (user == null ? "" : "?user=" + URLEncoder.encode(user, StandardCharsets.UTF_8)), null);
     }
 
     private static List<Value> rowsOf(Value.Struct page) {

@@ -1,5 +1,10 @@
 package io.ibid.simulation;
 
+import static io.ibid.simulation.CrewLab.ORDERS;
+import static io.ibid.simulation.CrewLab.database;
+import static io.ibid.simulation.CrewLab.total;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.refusal.RefusalReview;
@@ -23,10 +28,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import static io.ibid.simulation.CrewLab.ORDERS;
-import static io.ibid.simulation.CrewLab.database;
-import static io.ibid.simulation.CrewLab.total;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** A server lists the work that it refuses, up to a quota, until an operator accepts or dismisses it. */
 class RefusedWorkTest {
@@ -182,7 +183,9 @@ class RefusedWorkTest {
         try (Published now = database(server).published()) {
             kept.merge(RefusedTable.delta(now.image().snapshot(), onlyId()), 1);
         }
-        assertThat(Json.write(Record.of(CrewLab.order("bob/1"), kept).row().document())).contains("total").doesNotContain("4111");
+        assertThat(Json.write(Record.of(CrewLab.order("bob/1"), kept).row().document()))
+                .contains("total")
+                .doesNotContain("4111");
     }
 
     @Test
@@ -231,7 +234,8 @@ class RefusedWorkTest {
     void in_a_storm_all_refused_work_is_listed_and_can_be_accepted(int seed) {
         Random random = new Random(seed);
         List<String> users = List.of("ann", "bob", "cat");
-        List<SimulatedPeer> tablets = users.stream().map(user -> crew.tablet(user, server)).toList();
+        List<SimulatedPeer> tablets =
+                users.stream().map(user -> crew.tablet(user, server)).toList();
         for (int step = 0; step < 60; step++) {
             int who = random.nextInt(users.size());
             SimulatedPeer tablet = tablets.get(who);
@@ -239,10 +243,11 @@ class RefusedWorkTest {
             switch (random.nextInt(8)) {
                 case 0 -> crew.restart(tablet, server);
                 case 1 -> crew.disconnect(tablet, server);
-                case 2 -> lab.write(tablet, t -> {
-Lab.insert(t, ORDERS, id, "by" + who, -1);
-Lab.evict(t, ORDERS, id);
-});
+                case 2 ->
+                    lab.write(tablet, t -> {
+                        Lab.insert(t, ORDERS, id, "by" + who, -1);
+                        Lab.evict(t, ORDERS, id);
+                    });
                 case 3 -> {
                     server.die(true);
                     lab.start(server, List.of());
@@ -261,7 +266,8 @@ Lab.evict(t, ORDERS, id);
         }
         assertThat(rows()).isNotEmpty();
         while (!rows().isEmpty()) {
-            assertThat(accept(((Value.Text) rows().getFirst().get("_id")).value())).isEqualTo(RefusalReview.Outcome.DONE);
+            assertThat(accept(((Value.Text) rows().getFirst().get("_id")).value()))
+                    .isEqualTo(RefusalReview.Outcome.DONE);
         }
         tablets.forEach(this::reconnect);
         assertThat(tablets).allSatisfy(tablet -> assertThat(undelivered(tablet)).isEmpty());
@@ -296,13 +302,19 @@ Lab.evict(t, ORDERS, id);
 
     private RefusalReview.Outcome accept(String id) {
         RefusalReview review = new RefusalReview(id);
-        database(server).writer().submit(review::accept, decided -> assertThat(decided.failure()).isNull());
+        database(server)
+                .writer()
+                .submit(review::accept, decided -> assertThat(decided.failure()).isNull());
         lab.run(3_000);
         return review.outcome();
     }
 
     private void dismiss(String id) {
-        database(server).writer().submit(new RefusalReview(id)::dismiss, decided -> assertThat(decided.failure()).isNull());
+        database(server)
+                .writer()
+                .submit(
+                        new RefusalReview(id)::dismiss,
+                        decided -> assertThat(decided.failure()).isNull());
         lab.run(1_000);
     }
 
@@ -313,7 +325,9 @@ Lab.evict(t, ORDERS, id);
     }
 
     private List<String> listed() {
-        return rows().stream().map(row -> ((Value.Text) row.get("document_id")).value()).toList();
+        return rows().stream()
+                .map(row -> ((Value.Text) row.get("document_id")).value())
+                .toList();
     }
 
     private String onlyId() {

@@ -4,7 +4,6 @@ import static io.helidon.http.Method.DELETE;
 import static io.helidon.http.Method.GET;
 import static io.helidon.http.Method.POST;
 
-import io.ibid.server.admin.RefusedWorkHandler;
 import io.helidon.webserver.websocket.WsRouting;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
@@ -22,6 +21,7 @@ import io.ibid.server.admin.KeysHandler;
 import io.ibid.server.admin.LimitsHandler;
 import io.ibid.server.admin.ProvidersHandler;
 import io.ibid.server.admin.Readiness;
+import io.ibid.server.admin.RefusedWorkHandler;
 import io.ibid.server.admin.RestoreHoldHandler;
 import io.ibid.server.admin.RevocationsHandler;
 import io.ibid.server.admin.SchemaHandler;

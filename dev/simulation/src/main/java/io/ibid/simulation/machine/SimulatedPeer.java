@@ -1,6 +1,5 @@
 package io.ibid.simulation.machine;
 
-import io.ibid.core.refusal.RefusedWork;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
@@ -20,6 +19,7 @@ import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.RadioScheduler;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.refusal.RefusedWork;
 import io.ibid.core.salvage.SalvagingStorage;
 import io.ibid.core.salvage.StoreSalvage;
 import io.ibid.core.settings.Parameters;

@@ -1,16 +1,16 @@
 package io.ibid.core.refusal;
 
+import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.store.record.Signatory;
-import io.ibid.core.store.image.Attribution;
-import io.ibid.core.store.change.UnitAuthors;
-import io.ibid.core.crdt.Delta;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.change.Reception;
+import io.ibid.core.store.change.UnitAuthors;
+import io.ibid.core.store.image.Attribution;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Signatory;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.Value;
 import java.util.List;
@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sender the server's own store, so that every device is sent the result, the author's too
  */
-record AcceptedUnit(StoreId sender, DocumentKey key, Delta delta, String userId, long receivedAtMs) implements IncomingUnit, Reception, UnitAuthors {
+record AcceptedUnit(StoreId sender, DocumentKey key, Delta delta, String userId, long receivedAtMs)
+        implements IncomingUnit, Reception, UnitAuthors {
     @Override
     public Deltas open() {
         return new Deltas() {
@@ -62,7 +63,8 @@ record AcceptedUnit(StoreId sender, DocumentKey key, Delta delta, String userId,
     /** Nobody has checked whose events the version has, so feeds get the weakest authorship. */
     @Override
     public Attribution.Contributor contributorOf(@Nullable Signatory signer, VersionVector news) {
-        return new Attribution.Contributor(userId, null, Attribution.Authorship.RELAYED, HybridClock.milliseconds(news.maxHlc()));
+        return new Attribution.Contributor(
+                userId, null, Attribution.Authorship.RELAYED, HybridClock.milliseconds(news.maxHlc()));
     }
 
     @Override

@@ -53,7 +53,8 @@ final class RefusalCollector implements RefusalKeeper.Collector {
     private static final int FUTILE_REQUESTS_MAX = 10_000;
 
     @SuppressWarnings("ArrayRecordComponent")
-    private record Found(long author, VersionVector version, RefusedVersion.Details details, byte[] delta, boolean isReadable) {}
+    private record Found(
+            long author, VersionVector version, RefusedVersion.Details details, byte[] delta, boolean isReadable) {}
 
     private final Writer writer;
     private final PeerKey device;
@@ -92,7 +93,11 @@ final class RefusalCollector implements RefusalKeeper.Collector {
         }
         head.onWriteRejected();
         found.clear();
-        return new Need(wanted.keySet().stream().map(key -> new Need.Document(key, VersionVector.EMPTY)).toList(), wanted.size());
+        return new Need(
+                wanted.keySet().stream()
+                        .map(key -> new Need.Document(key, VersionVector.EMPTY))
+                        .toList(),
+                wanted.size());
     }
 
     private void scan(Head head, IncomingUnit unit, Refusals refusals) {
@@ -121,11 +126,14 @@ final class RefusalCollector implements RefusalKeeper.Collector {
         if (staged.vv().isAtMost(arrived) || isKnown(head, staged, arrived)) {
             return;
         }
-        if (staged.isWhole() || (isReadable && staged.signature() == null && staged.floor().isAtMost(head.vv(key)))) {
+        if (staged.isWhole()
+                || (isReadable && staged.signature() == null && staged.floor().isAtMost(head.vv(key)))) {
             collect(head, staged, signerOf(reception, staged), isReadable);
         } else if (!requested.contains(key)
                 && requested.size() < FUTILE_REQUESTS_MAX
-                && (staged.signature() == null ? RefusalQuota.of(head).hasRoomFor(userId) : RefusalQuota.of(head).hasRoom())) {
+                && (staged.signature() == null
+                        ? RefusalQuota.of(head).hasRoomFor(userId)
+                        : RefusalQuota.of(head).hasRoom())) {
             wanted.merge(key, staged.vv(), VersionVector::join);
         }
     }
@@ -138,8 +146,10 @@ final class RefusalCollector implements RefusalKeeper.Collector {
         long sender = VersionSignature.signerIdOf(device, userId);
         VersionSignature signature = staged.signature();
         long signer = signature != null && signature.isOfDevice() ? signature.signerId() : sender;
-        BiPredicate<Long, VersionVector> covers = (author, version) -> (author == sender || author == signer) && staged.vv().isAtMost(version.join(arrived));
-        return found.getOrDefault(staged.key(), List.of()).stream().anyMatch(each -> covers.test(each.author, each.version))
+        BiPredicate<Long, VersionVector> covers = (author, version) ->
+                (author == sender || author == signer) && staged.vv().isAtMost(version.join(arrived));
+        return found.getOrDefault(staged.key(), List.of()).stream()
+                        .anyMatch(each -> covers.test(each.author, each.version))
                 || RefusedTable.versions(head.newest().image().snapshot(), RefusedTable.hashOf(staged.key())).stream()
                         .anyMatch(each -> covers.test(each.author(), each.version()));
     }
@@ -147,19 +157,23 @@ final class RefusalCollector implements RefusalKeeper.Collector {
     /** Returns null unless a device has signed exactly this version. Its permit may have expired or been revoked. */
     private Signatory.@Nullable DeviceUser signerOf(Reception reception, IncomingUnit.Staged staged) {
         VersionSignature signature = staged.signature();
-        if (signature == null || !signature.isOfDevice() || SyncThreshold.UNIT_INVALID_SIGNATURES.isReachedBy(invalidSignatures)) {
+        if (signature == null
+                || !signature.isOfDevice()
+                || SyncThreshold.UNIT_INVALID_SIGNATURES.isReachedBy(invalidSignatures)) {
             return null;
         }
         Delta delta = staged.delta();
         if (signature.signedForm(delta.vv(), delta.slots()).equals(delta)
-                && reception.signatures().verify(staged.key(), delta, signature) instanceof Signatory.DeviceUser signer) {
+                && reception.signatures().verify(staged.key(), delta, signature)
+                        instanceof Signatory.DeviceUser signer) {
             return signer;
         }
         invalidSignatures++;
         return null;
     }
 
-    private void collect(Head head, IncomingUnit.Staged staged, Signatory.@Nullable DeviceUser signer, boolean isReadable) {
+    private void collect(
+            Head head, IncomingUnit.Staged staged, Signatory.@Nullable DeviceUser signer, boolean isReadable) {
         DocumentKey key = staged.key();
         String author = signer == null ? userId : signer.userId();
         PeerKey authorsDevice = signer == null ? device : signer.device();
@@ -167,9 +181,11 @@ final class RefusalCollector implements RefusalKeeper.Collector {
             return;
         }
         byte[] delta = DeltaCodec.encode(withoutErasedValues(head.record(key), staged.delta()));
-        RefusedVersion.Details details = new RefusedVersion.Details(key, author, authorsDevice.toString(), device.toString(), delta.length);
+        RefusedVersion.Details details =
+                new RefusedVersion.Details(key, author, authorsDevice.toString(), device.toString(), delta.length);
         found.computeIfAbsent(key, first -> new ArrayList<>())
-                .add(new Found(VersionSignature.signerIdOf(authorsDevice, author), staged.vv(), details, delta, isReadable));
+                .add(new Found(
+                        VersionSignature.signerIdOf(authorsDevice, author), staged.vv(), details, delta, isReadable));
         foundBytes += RefusalQuota.charge(delta.length);
         wanted.computeIfPresent(key, (same, version) -> version.isAtMost(staged.vv()) ? null : version);
     }
@@ -206,7 +222,10 @@ final class RefusalCollector implements RefusalKeeper.Collector {
         versions.keySet().forEach(requested::remove);
         writer.submit(head -> list(head, versions), decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {
-                log.warn("Listing the refused work of {} failed, and is retried in its next session: {}", device, cause.getMessage());
+                log.warn(
+                        "Listing the refused work of {} failed, and is retried in its next session: {}",
+                        device,
+                        cause.getMessage());
             }
         });
     }
@@ -215,7 +234,8 @@ final class RefusalCollector implements RefusalKeeper.Collector {
         List<SidePut> puts = new ArrayList<>();
         byDocument.forEach((key, additions) -> {
             String hash = RefusedTable.hashOf(key);
-            List<RefusedVersion> before = RefusedTable.versions(head.newest().image().snapshot(), hash);
+            List<RefusedVersion> before =
+                    RefusedTable.versions(head.newest().image().snapshot(), hash);
             List<RefusedVersion> after = new ArrayList<>(before);
             Map<String, byte[]> deltas = new TreeMap<>();
             for (Found addition : additions) {
@@ -227,7 +247,8 @@ final class RefusalCollector implements RefusalKeeper.Collector {
             puts.addAll(RefusedTable.replacement(hash, before, after));
             after.stream()
                     .filter(version -> deltas.containsKey(version.id()))
-                    .forEach(version -> puts.add(RefusedTable.putDelta(version.id(), Objects.requireNonNull(deltas.get(version.id())))));
+                    .forEach(version -> puts.add(
+                            RefusedTable.putDelta(version.id(), Objects.requireNonNull(deltas.get(version.id())))));
         });
         return puts.isEmpty() ? Change.NOTHING : head.localState(puts);
     }
@@ -236,8 +257,12 @@ final class RefusalCollector implements RefusalKeeper.Collector {
     private static @Nullable RefusedVersion add(Head head, Found addition, List<RefusedVersion> versions) {
         DocumentKey key = addition.details.document();
         RefusalQuota quota = RefusalQuota.of(head);
-        List<RefusedVersion> ofAuthor = versions.stream().filter(each -> each.author() == addition.author).toList();
-        List<RefusedVersion> replaced = ofAuthor.stream().filter(each -> each.version().isAtMost(addition.version)).toList();
+        List<RefusedVersion> ofAuthor = versions.stream()
+                .filter(each -> each.author() == addition.author)
+                .toList();
+        List<RefusedVersion> replaced = ofAuthor.stream()
+                .filter(each -> each.version().isAtMost(addition.version))
+                .toList();
         boolean hasArrived = addition.version.isAtMost(RefusedWork.arrived(head.newest(), key));
         if ((hasArrived && addition.isReadable)
                 || ofAuthor.stream().anyMatch(each -> addition.version.isAtMost(each.version()))
@@ -249,7 +274,11 @@ final class RefusalCollector implements RefusalKeeper.Collector {
         replaced.stream().flatMap(each -> Stream.ofNullable(each.details())).forEach(details -> quota.add(details, -1));
         quota.add(addition.details, 1);
         RefusedVersion added = new RefusedVersion(
-                RefusedTable.newId(key, addition.author, addition.version, nowMs), addition.author, addition.version, nowMs, hasArrived ? null : addition.details);
+                RefusedTable.newId(key, addition.author, addition.version, nowMs),
+                addition.author,
+                addition.version,
+                nowMs,
+                hasArrived ? null : addition.details);
         versions.removeAll(replaced);
         versions.add(added);
         return added;

@@ -41,7 +41,8 @@ public final class RefusalReview {
             outcome = Outcome.NOT_LISTED;
             return Change.NOTHING;
         }
-        Proposal proposal = head.unit(new AcceptedUnit(head.storeId(), row.details().document(), delta, row.details().userId(), head.wallMs()));
+        Proposal proposal = head.unit(new AcceptedUnit(
+                head.storeId(), row.details().document(), delta, row.details().userId(), head.wallMs()));
         boolean isMerged = proposal instanceof Change change && change.makesCommit();
         outcome = isMerged ? Outcome.DONE : Outcome.UNMERGEABLE;
         return isMerged ? proposal : Change.NOTHING;
@@ -53,7 +54,11 @@ public final class RefusalReview {
         RefusalQuota.invalidate(head);
         List<RefusedVersion> versions = versions(head);
         List<SidePut> puts = RefusedTable.replacement(
-                RefusedTable.hashIn(id), versions, versions.stream().map(version -> version.id().equals(id) ? version.closed() : version).toList());
+                RefusedTable.hashIn(id),
+                versions,
+                versions.stream()
+                        .map(version -> version.id().equals(id) ? version.closed() : version)
+                        .toList());
         return puts.isEmpty() ? Change.NOTHING : head.localState(puts);
     }
 

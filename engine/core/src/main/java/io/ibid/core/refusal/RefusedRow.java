@@ -37,6 +37,8 @@ public record RefusedRow(String id, long listedAtMs, RefusedVersion.Details deta
     }
 
     private static Value shown(DocumentKey key, Document document) {
-        return document.visible(false) ? Record.of(key, document).row(Typing.FLEXIBLE).document() : Value.NULL;
+        return document.visible(false)
+                ? Record.of(key, document).row(Typing.FLEXIBLE).document()
+                : Value.NULL;
     }
 }

@@ -49,7 +49,8 @@ public final class RefusedWork implements RefusalKeeper, SystemCollection {
     public static List<RefusedRow> listed(Published now, long nowMs) {
         List<RefusedRow> rows = new ArrayList<>();
         RefusedTable.scan(now.image().snapshot(), "", (hash, versions) -> {
-            versions.forEach(version -> Stream.ofNullable(rowOf(now, version, nowMs)).forEach(rows::add));
+            versions.forEach(
+                    version -> Stream.ofNullable(rowOf(now, version, nowMs)).forEach(rows::add));
             return true;
         });
         rows.sort(Comparator.comparingLong(RefusedRow::listedAtMs));
@@ -77,7 +78,8 @@ public final class RefusedWork implements RefusalKeeper, SystemCollection {
     static VersionVector arrived(Published now, DocumentKey key) {
         Record stored = now.record(key);
         EvictedVersion evicted = EvictedVersion.find(now.image(), key);
-        return (stored == null ? VersionVector.EMPTY : stored.vv()).join(evicted == null ? VersionVector.EMPTY : evicted.version());
+        return (stored == null ? VersionVector.EMPTY : stored.vv())
+                .join(evicted == null ? VersionVector.EMPTY : evicted.version());
     }
 
     @Override
@@ -125,7 +127,8 @@ public final class RefusedWork implements RefusalKeeper, SystemCollection {
         List<String> visited = new ArrayList<>();
         database.writer().submit(head -> expire(head, first, visited), decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {
-                log.warn("Dropping expired refused work failed, and is retried at the next run: {}", cause.getMessage());
+                log.warn(
+                        "Dropping expired refused work failed, and is retried at the next run: {}", cause.getMessage());
             } else if (visited.size() == DOCUMENTS_PER_STEP) {
                 expireFrom(visited.getLast());
             }

@@ -23,7 +23,10 @@ public final class RefusedWorkCheck {
         return List.of(new Finding(
                 Cause.REFUSED_WORK,
                 "Refused changes that await a review: " + rows.size() + ". The oldest came from the user "
-                        + Sentences.quoted(oldest.details().userId()) + " " + Sentences.duration(Math.max(0, nowMs - oldest.listedAtMs())) + " ago."
-                        + (RefusedWork.isAtQuota(rows) ? " The list has reached a quota, so further work stays only on the devices." : "")));
+                        + Sentences.quoted(oldest.details().userId()) + " "
+                        + Sentences.duration(Math.max(0, nowMs - oldest.listedAtMs())) + " ago."
+                        + (RefusedWork.isAtQuota(rows)
+                                ? " The list has reached a quota, so further work stays only on the devices."
+                                : "")));
     }
 }

@@ -41,7 +41,10 @@ public final class RefusedWorkHandler {
             page.add(rows.get(page.size()).toValue(now));
             bytes += Cbor.encode(page.getLast()).length;
         }
-        return Value.Struct.builder().put("refused", new Value.Array(page)).put("total", Value.of(rows.size())).build();
+        return Value.Struct.builder()
+                .put("refused", new Value.Array(page))
+                .put("total", Value.of(rows.size()))
+                .build();
     }
 
     /** {@code POST /api/v5/refused/{id}/accept}. */
@@ -67,11 +70,14 @@ public final class RefusedWorkHandler {
     private Value.Struct record(Exchange exchange, String action, RefusalReview.Outcome outcome) {
         String id = exchange.parameter("id");
         if (outcome == RefusalReview.Outcome.NOT_LISTED) {
-            throw Failure.notFound("the refused work " + id + " is not listed; a newer version may have replaced it").rejection();
+            throw Failure.notFound("the refused work " + id + " is not listed; a newer version may have replaced it")
+                    .rejection();
         }
         if (outcome == RefusalReview.Outcome.UNMERGEABLE) {
-            throw Failure.conflict("cannot accept " + id + ": it is dated too far ahead, exceeds the bounds of a document, or builds on a"
-                            + " version that the server no longer has. Write its values with a statement, and dismiss it")
+            throw Failure.conflict(
+                            "cannot accept " + id
+                                    + ": it is dated too far ahead, exceeds the bounds of a document, or builds on a"
+                                    + " version that the server no longer has. Write its values with a statement, and dismiss it")
                     .rejection();
         }
         Value.Struct result = Value.Struct.EMPTY.with("id", Value.of(id));

@@ -1,7 +1,7 @@
 package io.ibid.server.metrics;
 
-import io.ibid.core.refusal.RefusedWork;
 import io.ibid.core.refusal.RefusedRow;
+import io.ibid.core.refusal.RefusedWork;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.sync.status.UndeliveredGroup;
 import io.ibid.core.sync.wire.SetAsideReason;

@@ -120,7 +120,8 @@ final class CrewRolesTest {
 
     @Test
     void a_tablet_behind_a_relay_says_that_its_rights_may_be_outdated() throws IOException {
-        provider.replies(200, LOGIN.replace("USER", "dan").replace("'orders': ['true']", "'orders': ['_id.user IN {{me}}']"));
+        provider.replies(
+                200, LOGIN.replace("USER", "dan").replace("'orders': ['true']", "'orders': ['_id.user IN {{me}}']"));
         Ditto dan = ShopFixture.till(folder.resolve("dan"), ShopFixture.url(server));
         tablets.add(dan);
         ShopFixture.logIn(dan);
@@ -130,7 +131,8 @@ final class CrewRolesTest {
 
         start(dan, List.of(start(loggedIn("eve"), List.of())));
 
-        Wait.untilAsserted(() -> assertThat(rows(dan, "SELECT * FROM system:sync_diagnosis").toString())
+        Wait.untilAsserted(() -> assertThat(
+                        rows(dan, "SELECT * FROM system:sync_diagnosis").toString())
                 .contains("rights_outdated", "has no membership", "Connect this device to the server itself"));
     }
 

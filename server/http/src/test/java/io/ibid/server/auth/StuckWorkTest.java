@@ -3,12 +3,12 @@ package io.ibid.server.auth;
 import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import io.ibid.Ditto;
 import io.ibid.server.RealServer;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -64,14 +64,19 @@ final class StuckWorkTest {
         logIn("ann", "false");
         tablet.sync.start();
         String id = awaitRefused();
-        assertThat(server.call("GET", "/api/v5/refused", null).body()).contains(id, "6000", "\"stored\":null", "\"total\":1");
+        assertThat(server.call("GET", "/api/v5/refused", null).body())
+                .contains(id, "6000", "\"stored\":null", "\"total\":1");
         assertThat(query("SELECT cause FROM system:sync_diagnosis")).contains("refused_work");
         assertThat(metrics()).contains("ibid_server_refused_changes{database=\"demo\"} 1");
 
-        assertThat(server.call("POST", "/api/v5/refused/" + id + "/accept", null).statusCode()).isEqualTo(200);
+        assertThat(server.call("POST", "/api/v5/refused/" + id + "/accept", null)
+                        .statusCode())
+                .isEqualTo(200);
 
         assertThat(query("SELECT total FROM orders")).isEqualTo("[{total:6000}]");
-        assertThat(server.call("POST", "/api/v5/refused/" + id + "/accept", null).statusCode()).isEqualTo(404);
+        assertThat(server.call("POST", "/api/v5/refused/" + id + "/accept", null)
+                        .statusCode())
+                .isEqualTo(404);
         Wait.until(() -> rows(tablet, "SELECT * FROM system:undelivered").isEmpty());
     }
 
@@ -81,11 +86,14 @@ final class StuckWorkTest {
         tablet.sync.start();
         String id = awaitRefused();
         assertThat(server.call("GET", "/api/v5/refused?user=bob", null).body()).contains("\"total\":0");
-        assertThat(server.call("DELETE", "/api/v5/refused/x", null).statusCode()).isEqualTo(404);
+        assertThat(server.call("DELETE", "/api/v5/refused/x", null).statusCode())
+                .isEqualTo(404);
 
-        assertThat(server.call("DELETE", "/api/v5/refused/" + id, null).statusCode()).isEqualTo(200);
+        assertThat(server.call("DELETE", "/api/v5/refused/" + id, null).statusCode())
+                .isEqualTo(200);
 
-        assertThat(List.of(query("SELECT * FROM system:refused"), query("SELECT * FROM orders"))).containsOnly("[]");
+        assertThat(List.of(query("SELECT * FROM system:refused"), query("SELECT * FROM orders")))
+                .containsOnly("[]");
         Wait.until(() -> server.call("GET", "/api/v5/audit", null).body().contains("refused.dismiss"));
     }
 

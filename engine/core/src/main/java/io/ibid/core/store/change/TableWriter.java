@@ -1,6 +1,5 @@
 package io.ibid.core.store.change;
 
-import io.ibid.core.store.image.RefusedTable;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.ManyWriters;
 import io.ibid.core.crdt.VersionVector;
@@ -17,6 +16,7 @@ import io.ibid.core.store.image.IndexTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
+import io.ibid.core.store.image.RefusedTable;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.image.UndeliveredBlobTable;

@@ -1,6 +1,5 @@
 package io.ibid.core.store.image;
 
-import java.util.function.BiPredicate;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.record.Keys;
@@ -12,6 +11,7 @@ import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The table {@code S}, which holds the local state: values by namespace and name. Stateless. */
@@ -45,7 +45,8 @@ public final class LocalStateTable {
 
     /** Visits the entries from a name on, until the visitor returns false. */
     static void scan(Snapshot snapshot, String namespace, String from, BiPredicate<String, Value> visitor) {
-        try (Cursor cursor = snapshot.scan(key(namespace, from), Keys.after(prefix(namespace).toByteArray()), false)) {
+        try (Cursor cursor =
+                snapshot.scan(key(namespace, from), Keys.after(prefix(namespace).toByteArray()), false)) {
             boolean continues = true;
             while (continues && cursor.next()) {
                 continues = visitor.test(name(cursor.key()), value(cursor.value()));

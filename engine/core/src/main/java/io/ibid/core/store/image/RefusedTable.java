@@ -25,12 +25,16 @@ public final class RefusedTable {
     private static final String DELTAS = "refused deltas";
     private static final int DOCUMENT_HASH_BYTES = 10;
     private static final int VERSION_HASH_BYTES = 6;
-    private static final List<byte[]> PREFIXES = List.of(LocalStateTable.prefix(DOCUMENTS).toByteArray(), LocalStateTable.prefix(DELTAS).toByteArray());
+    private static final List<byte[]> PREFIXES = List.of(
+            LocalStateTable.prefix(DOCUMENTS).toByteArray(),
+            LocalStateTable.prefix(DELTAS).toByteArray());
 
     private RefusedTable() {}
 
     static boolean contains(byte[] key) {
-        return PREFIXES.stream().anyMatch(prefix -> key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length));
+        return PREFIXES.stream()
+                .anyMatch(prefix ->
+                        key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length));
     }
 
     public static boolean isEmpty(Snapshot snapshot) {
@@ -38,7 +42,8 @@ public final class RefusedTable {
     }
 
     public static String hashOf(DocumentKey document) {
-        return hash(new ByteWriter().text(document.collection()).bytes(document.id().bytes()), DOCUMENT_HASH_BYTES);
+        return hash(
+                new ByteWriter().text(document.collection()).bytes(document.id().bytes()), DOCUMENT_HASH_BYTES);
     }
 
     public static String newId(DocumentKey document, long author, VersionVector version, long nowMs) {
@@ -77,7 +82,9 @@ public final class RefusedTable {
 
     /** Returns null if the version is closed. */
     public static @Nullable Delta delta(Snapshot snapshot, String id) {
-        return LocalStateTable.get(snapshot, DELTAS, id) instanceof Value.Binary binary ? DeltaCodec.decode(binary.bytes()) : null;
+        return LocalStateTable.get(snapshot, DELTAS, id) instanceof Value.Binary binary
+                ? DeltaCodec.decode(binary.bytes())
+                : null;
     }
 
     public static SidePut putDelta(String id, byte[] encoded) {
@@ -95,7 +102,8 @@ public final class RefusedTable {
             }
             ByteWriter out = new ByteWriter();
             after.forEach(version -> version.write(out));
-            puts.add(LocalStateTable.put(DOCUMENTS, hash, after.isEmpty() ? null : new Value.Binary(out.toByteArray())));
+            puts.add(
+                    LocalStateTable.put(DOCUMENTS, hash, after.isEmpty() ? null : new Value.Binary(out.toByteArray())));
         }
         return puts;
     }
@@ -104,6 +112,7 @@ public final class RefusedTable {
     public static List<SidePut> erasure(Snapshot snapshot, DocumentKey document) {
         String hash = hashOf(document);
         List<RefusedVersion> versions = versions(snapshot, hash);
-        return replacement(hash, versions, versions.stream().map(RefusedVersion::closed).toList());
+        return replacement(
+                hash, versions, versions.stream().map(RefusedVersion::closed).toList());
     }
 }

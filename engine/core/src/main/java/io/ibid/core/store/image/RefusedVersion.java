@@ -15,7 +15,12 @@ import org.jspecify.annotations.Nullable;
  * @param author the {@linkplain io.ibid.core.store.record.VersionSignature#signerIdOf id} of the signer, or else of the sender
  * @param details null once the version is closed. What remains has no user data, and keeps a retry from listing it again
  */
-public record RefusedVersion(String id, long author, VersionVector version, long listedAtMs, @Nullable Details details) {
+public record RefusedVersion(
+        String id,
+        long author,
+        VersionVector version,
+        long listedAtMs,
+        @Nullable Details details) {
     /**
      * @param deliveredBy differs from the device only if the version is signed
      * @param bytes the size of the stored delta
@@ -32,12 +37,21 @@ public record RefusedVersion(String id, long author, VersionVector version, long
         out.zigzag(listedAtMs).varint(details == null ? 0 : 1);
         if (details != null) {
             Cbor.write(out, details.document.id().value());
-            out.text(details.document.collection()).text(details.userId).text(details.device).text(details.deliveredBy).varint(details.bytes);
+            out.text(details.document.collection())
+                    .text(details.userId)
+                    .text(details.device)
+                    .text(details.deliveredBy)
+                    .varint(details.bytes);
         }
     }
 
     static RefusedVersion read(ByteReader in) {
-        return new RefusedVersion(in.text(), in.fixed64(), VersionVector.read(in), in.zigzag(), in.varint(1) == 0 ? null : readDetails(in));
+        return new RefusedVersion(
+                in.text(),
+                in.fixed64(),
+                VersionVector.read(in),
+                in.zigzag(),
+                in.varint(1) == 0 ? null : readDetails(in));
     }
 
     private static Details readDetails(ByteReader in) {

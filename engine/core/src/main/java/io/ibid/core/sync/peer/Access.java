@@ -1,6 +1,5 @@
 package io.ibid.core.sync.peer;
 
-import io.ibid.core.store.decision.RefusalKeeper;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
@@ -12,6 +11,7 @@ import io.ibid.core.relay.RelayPolicy.AcceptedSigners;
 import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.relay.VersionVerifier;
 import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.decision.RefusalKeeper;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;

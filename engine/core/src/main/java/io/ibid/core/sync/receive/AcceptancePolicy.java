@@ -1,6 +1,5 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.store.decision.RefusalKeeper;
 import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
@@ -10,6 +9,7 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.change.SignatureRules;
+import io.ibid.core.store.decision.RefusalKeeper;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.Access;
@@ -92,7 +92,9 @@ final class AcceptancePolicy implements Reception {
     /** A sender takes the request for a refused version as a sign that it has the right. */
     @Override
     public boolean isNewlyForbidden(DocumentKey key) {
-        return (remote.followsSets() || refusedWork.wasRequested(key) || access.mayWrite(remote, remote.grant().permissions(), key))
+        return (remote.followsSets()
+                        || refusedWork.wasRequested(key)
+                        || access.mayWrite(remote, remote.grant().permissions(), key))
                 && !access.mayWrite(remote, remote.permissionsAtHead(), key);
     }
 

@@ -1,6 +1,5 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.store.decision.RefusalKeeper;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.removal.SelfGrantReview;
 import io.ibid.core.store.change.Change;
@@ -10,6 +9,7 @@ import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.change.UnitAuthors;
 import io.ibid.core.store.decision.Head;
+import io.ibid.core.store.decision.RefusalKeeper;
 import io.ibid.core.store.decision.UnitPrebuild;
 import io.ibid.core.store.image.EvictedVersion;
 import io.ibid.core.store.image.SenderReceipt;
@@ -72,7 +72,7 @@ final class StagedUnit implements IncomingUnit {
             long report,
             @Nullable UnitPrebuild prebuild,
             @Nullable SelfGrantReview review,
-RefusalKeeper.Collector refusedWork) {
+            RefusalKeeper.Collector refusedWork) {
         if (prebuild != null && review != null) {
             throw new AssertionError("prebuilt documents would bypass the review of " + remote.peerKey());
         }

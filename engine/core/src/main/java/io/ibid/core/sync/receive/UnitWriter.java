@@ -1,17 +1,17 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.sync.wire.Message;
-import io.ibid.core.store.decision.RefusalKeeper;
 import io.ibid.core.removal.SelfGrantReview;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.UnconfirmedWriteException;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.decision.RefusalKeeper;
 import io.ibid.core.store.decision.UnitPrebuild;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.Subscriptions;
+import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Ablation;
 import java.util.List;
 import java.util.function.Consumer;
@@ -40,7 +40,9 @@ final class UnitWriter {
         this.copies = copies;
         RemotePeer sender = context.remote();
         this.refusedWork = context.access().serves(sender)
-                ? context.access().refusalKeeper().collectFrom(sender.peerKey(), sender.grant().userId())
+                ? context.access()
+                        .refusalKeeper()
+                        .collectFrom(sender.peerKey(), sender.grant().userId())
                 : RefusalKeeper.Collector.NONE;
     }
 
@@ -79,7 +81,7 @@ final class UnitWriter {
                 setAside.nextReport(),
                 prebuild,
                 newReview(),
-refusedWork);
+                refusedWork);
     }
 
     /** A regional server undoes nothing that its upstream has accepted. */

@@ -500,7 +500,8 @@ final class RetainedOffers {
     private Stream<DocumentKey> toRetry() {
         return refused.entrySet().stream()
                 .filter(each -> each.getValue().isOfOthers
-                        || ((each.getValue().step == Step.OWN_EVENTS_DIGEST || !context.access().mayWriteTo(remote, each.getKey()))
+                        || ((each.getValue().step == Step.OWN_EVENTS_DIGEST
+                                        || !context.access().mayWriteTo(remote, each.getKey()))
                                 && !context.access().mayReceive(each.getKey())))
                 .map(Map.Entry::getKey);
     }
