@@ -136,11 +136,14 @@ class LoginDiagnosisTest extends LoginFixture {
 
         till.execute("ALTER SYSTEM SET forbidden_writes = 'WARN'");
         till.execute("INSERT INTO prices DOCUMENTS ({'_id': 1})");
-        for (Member side : List.of(till, server)) {
-            assertThat(side.awaitCauses(Cause.PERMISSION_DENIED))
-                    .singleElement()
-                    .asString()
-                    .contains("\"prices\"", "no permission to write");
-        }
+        assertThat(till.awaitCauses(Cause.PERMISSION_DENIED))
+                .singleElement()
+                .asString()
+                .contains("\"prices\"", "no permission to write");
+        assertThat(server.awaitCauses(Cause.PERMISSION_DENIED, Cause.REFUSED_WORK, Cause.STRANDED_WORK))
+                .hasSize(3)
+                .first()
+                .asString()
+                .contains("\"prices\"", "no permission to write");
     }
 }

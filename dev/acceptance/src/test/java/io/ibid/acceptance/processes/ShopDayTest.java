@@ -127,6 +127,9 @@ final class ShopDayTest {
     private void workWithoutFaults() throws Exception {
         note("all is well");
         settle();
+        for (JsonNode givenUp : chain.execute("SELECT _id FROM system:refused")) {
+            chain.administer("refused", "dismiss", givenUp.get("_id").asText());
+        }
         chain.awaitNone("the findings have ended", chain::findings);
         List<String> earlier = day == 1 ? List.of() : chain.log();
         int logins = chain.staff().logins(gateway.user());
