@@ -181,7 +181,7 @@ class ConsoleDeviceTest {
         browser.awaitText("Reported");
         assertThat(browser.text()).contains("SELECT * FROM `orders`", "_id.shop == 'north'", "Sampled");
         assertThat(browser.text()).doesNotContain("unknown time");
-        assertThat(browser.find("[aria-label='Reported work']").getText()).contains("ann", "No permission to write");
+        assertThat(browser.find("[aria-label='Reported work']").getText()).contains(HOSTILE, "No permission to write");
         browser.resize(390, 1200);
         browser.screenshot("device-offline-narrow");
         browser.reset();
@@ -202,6 +202,19 @@ class ConsoleDeviceTest {
 
     @Test
     @Order(7)
+    void refused_work_is_shown_and_accepted(ConsoleBrowser browser) {
+        browser.open(server, "/admin/refused");
+        browser.awaitText("No document");
+        assertThat(browser.find("tbody").getText()).contains(HOSTILE, "notes");
+        browser.assertAccessible();
+        int rows = browser.findAll("tbody tr").size();
+        browser.find("tbody button").click();
+        browser.press("Accept the change");
+        browser.await("the row to end", () -> browser.findAll("tbody tr").size() == rows - 1);
+    }
+
+    @Test
+    @Order(8)
     void an_offline_device_is_revoked_and_forgotten(ConsoleBrowser browser) {
         browser.open(server, page);
         browser.press("Revoke login");
@@ -228,18 +241,6 @@ class ConsoleDeviceTest {
     }
 
     /** Stores an archive as a device uploads it, with one gzip member for each log file. */
-    @Test
-    @Order(8)
-    void refused_work_is_shown_and_accepted(ConsoleBrowser browser) {
-        browser.open(server, "/admin/refused");
-        browser.awaitText("No document");
-        assertThat(browser.find("tbody").getText()).contains("ann", "notes", "<script>alert(2)");
-        browser.assertAccessible();
-        browser.press("Accept");
-        browser.press("Accept the change");
-        browser.awaitText("No refused work awaits a review");
-    }
-
     private static void replaceLog(String... files) throws IOException {
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         for (String file : files) {
