@@ -66,6 +66,7 @@ class TuningTest {
         assertThat(Stream.of(
                                 ThresholdGroup.SYNC,
                                 ThresholdGroup.RELAY,
+                                ThresholdGroup.PERMIT,
                                 ThresholdGroup.DIAGNOSIS,
                                 ThresholdGroup.MEMBERSHIP)
                         .flatMap(group -> Arrays.stream(group.members())))
