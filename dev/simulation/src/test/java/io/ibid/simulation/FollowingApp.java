@@ -55,6 +55,7 @@ final class FollowingApp implements App {
             FilledSets sets = membership.at(now);
             return new SimulatedLoginService.IssuedLogin(
                     login.withPermissions(sets.permissions()),
+                    /* hasSets= */ true,
                     sets.forLogin(Lab.process(server).wallMs()));
         }
     }

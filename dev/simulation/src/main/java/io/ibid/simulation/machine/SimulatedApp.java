@@ -73,7 +73,7 @@ public final class SimulatedApp implements App {
                         timers,
                         random,
                         request -> new SimulatedLoginService.IssuedLogin(
-                                SimulatedLoginService.decode(request.get("token")), null))
+                                SimulatedLoginService.decode(request.get("token")), /* hasSets= */ false, null))
                 .host(peerKey, file, offload);
     }
 

@@ -36,8 +36,12 @@ public record SimulatedLoginService(
     private static final int DELAY_MS_MAX = 30;
     private static final int REQUESTS_PER_FAILURE = 12;
 
-    /** @param sets null if the device is to know only its grant */
-    public record IssuedLogin(Grant grant, @Nullable LoginSets sets) {}
+    /**
+     * @param hasSets whether the grant holds the values of sets, which its certificate says even if the device follows none
+     * @param sets null if the device is to know only its grant
+     */
+    public record IssuedLogin(
+            Grant grant, boolean hasSets, @Nullable LoginSets sets) {}
 
     /** A grant that the {@link SimulatedAuthority} has issued. */
     private record Credential(PeerKey device, Grant grant, boolean hasSets) implements LoginCredential {
@@ -143,10 +147,10 @@ public record SimulatedLoginService(
     }
 
     private static Value.Struct acceptance(IssuedLogin login) {
-        Value.Struct response = acceptance(login.grant());
+        Value.Struct response = acceptance(login.grant()).with("hasSets", Value.of(login.hasSets()));
         return login.sets() == null
                 ? response
-                : response.with("sets", login.sets().toValue()).with("hasSets", Value.TRUE);
+                : response.with("sets", login.sets().toValue());
     }
 
     private static Value.Struct acceptance(Grant grant) {

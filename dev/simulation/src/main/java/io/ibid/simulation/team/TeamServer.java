@@ -176,6 +176,7 @@ final class TeamServer {
             authors.onClockRead(wallMs());
             return new IssuedLogin(
                     credential,
+                    /* hasSets= */ true,
                     device.capabilities.followsSets() && !Ablation.CREDENTIAL_ONLY.isOn()
                             ? filled.forLogin(wallMs())
                             : null);
