@@ -210,8 +210,19 @@ public final class DiskFolder implements Folder {
             }
             verifiedAtNs = System.nanoTime();
         } catch (FilesLostException e) {
-            onLost(e);
-            throw e.toFailure();
+            FilesLostException cause = displacementOr(e);
+            onLost(cause);
+            throw cause.toFailure();
+        }
+    }
+
+    /** A directory that is replaced during a scan first shows as a changed file. */
+    private FilesLostException displacementOr(FilesLostException ofFile) throws IOException {
+        try {
+            requireInPlace(false);
+            return ofFile;
+        } catch (FilesLostException ofDirectory) {
+            return ofDirectory;
         }
     }
 

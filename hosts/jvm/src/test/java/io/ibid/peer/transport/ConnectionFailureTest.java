@@ -152,9 +152,10 @@ class ConnectionFailureTest {
         assertReportedOnce(dial(secured, newKey()), "wrong shared key");
         assertReportedOnce(dial(secured, null), "this peer has no shared key");
         assertReportedOnce(dial("https://" + secured, null), "connect to it by HOST:PORT");
+        Wait.until(() -> !warnings("the remote side is no peer").isEmpty());
         assertThat(warnings("rejected a connection"))
-                .as("one for the key, one for no TLS")
-                .hasSize(2);
+                .as("one for the key, one for no TLS, one for the web client")
+                .hasSize(3);
         OpenDatabase withKey = dial(listener("shop", null), newKey());
         // Windows drops the unread bytes of a connection that is reset, so the listener may miss the first attempts.
         Wait.until(() -> !warnings("the remote peer uses TLS").isEmpty());

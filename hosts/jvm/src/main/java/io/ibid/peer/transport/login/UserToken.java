@@ -1,5 +1,6 @@
 package io.ibid.peer.transport.login;
 
+import io.ibid.core.env.Logs;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.disk.FileErrors;
 import io.ibid.peer.transport.stream.Loopback;
@@ -15,14 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The default development token, in a file that only the user can read. A server or a small peer's listener
  * generates it, and the peers of this machine read it, so they connect without any option.
  */
 public record UserToken(Path file) {
-    private static final Logger log = LoggerFactory.getLogger(UserToken.class);
+    private static final Logger log = Logs.of(UserToken.class);
 
     public static UserToken ofThisProcess() {
         Map<String, String> environment = System.getenv();
