@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * the restored API keys, since the restore may have lost their revocations. The hold of <em>destinations</em> keeps
  * feeds and connectors from connecting, since the original server may still use them.
  *
- * <p>The hold is in the local state, so it outlasts a restart and a failover. Only a restore, or the opening of a copied folder, begins one, so no session
- * or request is in flight at its start, and an instance that has seen no hold never reads the state again. Each feature
- * may thus have an instance of its own. Thread-safe.
+ * <p>The hold is in the local state, so it outlasts a restart and a failover. Only a restore or the opening of a copied
+ * folder begins one, so no session or request is in flight at its start, and an instance that has seen no hold never
+ * reads the state again. Each feature may thus have an instance of its own. Thread-safe.
  */
 public final class RestoreHold {
     /** The command that ends a hold. */

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rights of a device before release 0.6.0, which knows only the permissions of its token. When the sets give other ones,
+ * The rights of a peer that knows only the permissions of its token. When the sets give other ones,
  * its session ends, and it gets a new token.
  *
  * <p>The session of a new token has a grace period, in which only a loss ends it. If changes outpace the device, the session
