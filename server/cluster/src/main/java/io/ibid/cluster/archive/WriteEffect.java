@@ -1,12 +1,12 @@
 package io.ibid.cluster.archive;
 
-import io.ibid.core.value.Value;
-import io.ibid.core.store.image.CopyHold;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.store.image.CopyHold;
 import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.FeedKeys;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.value.Value;
 import java.util.Arrays;
 import java.util.List;
 
@@ -23,7 +23,8 @@ final class WriteEffect {
     private static final List<String> BOOKKEEPING = List.of(NAMESPACE, "backups");
 
     /** A server writes this entry by itself, also into a database that it has just created. */
-    private static final byte[] FIRST_START_MARK = LocalStateTable.put(CopyHold.NAMESPACE, CopyHold.ENABLED, Value.TRUE).key();
+    private static final byte[] FIRST_START_MARK = LocalStateTable.put(CopyHold.NAMESPACE, CopyHold.ENABLED, Value.TRUE)
+            .key();
 
     private static final List<byte[]> CHANGED_TABLES =
             List.of(Keys.attachments(Keys.BLOB_HEAD), Keys.meta(Keys.INDEXES), FeedKeys.prefix(FeedKeys.DEFINITION));
@@ -58,7 +59,8 @@ final class WriteEffect {
 
     private static boolean isChangedBy(byte[] key) {
         if (key.length > 0 && key[0] == Keys.LOCAL_STATE) {
-            return !Arrays.equals(key, FIRST_START_MARK) && BOOKKEEPING.stream().noneMatch(namespace -> LocalStateTable.isIn(namespace, key));
+            return !Arrays.equals(key, FIRST_START_MARK)
+                    && BOOKKEEPING.stream().noneMatch(namespace -> LocalStateTable.isIn(namespace, key));
         }
         for (byte[] table : CHANGED_TABLES) {
             if (key.length >= table.length && Arrays.equals(key, 0, table.length, table, 0, table.length)) {
