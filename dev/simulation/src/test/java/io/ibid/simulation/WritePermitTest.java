@@ -10,6 +10,7 @@ import static io.ibid.simulation.CrewLab.signedVersions;
 import static io.ibid.simulation.CrewLab.total;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.removal.SignerRights;
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
@@ -413,6 +414,30 @@ class WritePermitTest {
         crew.sell(bob, "bob/1", 1);
         crew.sell(bob, "bob/2", 2);
         assertThat(List.of(total(server, "bob/1"), total(server, "bob/2"))).containsExactly("1", "nothing");
+    }
+
+    @Test
+    void an_older_permit_gets_no_rights_from_a_later_login_that_has_ended() {
+        roster(server, "r1", "bob", "bob/1");
+        SimulatedPeer bob = rostered("bob", "['bob/1']", true);
+        Grant cashier = crew.grant("bob", Permissions.parse("""
+                {"read": {"everything": true}, "write": {"queriesByCollection": {"orders": ["_id = 'bob/1'"]}}}"""), 86_400_000);
+        lab.run(100);
+        Grant supervisor = crew.grant("bob", Permissions.ALL, 1_000);
+        PermissionsTemplate allOrders = PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse("""
+                {"sets": [{"name": "mine", "query": "SELECT sale FROM roster WHERE who = :user"}],
+                 "read": {"everything": true},
+                 "write": {"queriesByCollection": {"orders": ["true"], "roster": ["_id IN {{mine}}"]}}}"""));
+        new LoginOnDevice(bob.peerKey(), null, supervisor, allOrders, 0)
+                .record(database(server).writer(), database(server)::published, () -> {});
+        lab.run(2_000);
+
+        SignerRights rights = new SignerRights((device, grant, credential) -> null, crew.shops::wallMs);
+        WritePermit older = SimulatedAuthority.permitOf(bob.peerKey(), cashier, /* hasSets= */ true);
+        try (Published head = database(server).published()) {
+            assertThat(rights.mayWrite(older, order("bob/1"), head)).isTrue();
+            assertThat(rights.mayWrite(older, order("ann/1"), head)).isFalse();
+        }
     }
 
     @Test

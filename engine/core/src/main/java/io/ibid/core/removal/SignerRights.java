@@ -1,5 +1,7 @@
 package io.ibid.core.removal;
 
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.WritePermit;
 import io.ibid.core.env.Logs;
@@ -22,28 +24,39 @@ import org.slf4j.Logger;
 public final class SignerRights {
     private static final Logger log = Logs.of(SignerRights.class);
 
+    /** The present rights under the signer's last recorded login, and the time at which that was issued. */
+    private record RecordedRights(Permissions present, long loginMs) {
+        static final RecordedRights NONE = new RecordedRights(Permissions.NONE, 0);
+    }
+
     private final Membership.Lookup memberships;
     private final LongSupplier wallMs;
 
     /** By {@link VersionSignature#signerIdOf}. */
-    private final Map<Long, Permissions> bySigner = new TreeMap<>();
+    private final Map<Long, RecordedRights> bySigner = new TreeMap<>();
 
     public SignerRights(Membership.Lookup memberships, LongSupplier wallMs) {
         this.memberships = memberships;
         this.wallMs = wallMs;
     }
 
-    /** Returns no right for a signer with sets whom this server has forgotten, or whose sets are unavailable. */
-    public Permissions of(WritePermit permit, Published head) {
-        return permit.hasSets()
-                ? bySigner.computeIfAbsent(
-                        VersionSignature.signerIdOf(
-                                permit.device(), permit.login().userId()),
-                        first -> evaluate(permit, head))
-                : permit.login().permissions();
+    /** Returns false for a signer with sets whom this server has forgotten, or whose sets are unavailable. */
+    public boolean mayWrite(WritePermit permit, DocumentKey key, Published head) {
+        Grant login = permit.login();
+        if (!permit.hasSets()) {
+            return covers(login.permissions(), key);
+        }
+        RecordedRights recorded = bySigner.computeIfAbsent(
+                VersionSignature.signerIdOf(permit.device(), login.userId()), first -> evaluate(permit, head));
+        // The recorded login may have expired or been revoked, so it must not widen the permit of another login.
+        return covers(recorded.present, key) && (recorded.loginMs == login.issuedAtMs() || covers(login.permissions(), key));
     }
 
-    private Permissions evaluate(WritePermit permit, Published head) {
+    private static boolean covers(Permissions rights, DocumentKey key) {
+        return rights.mayWrite(key.collection(), key.id());
+    }
+
+    private RecordedRights evaluate(WritePermit permit, Published head) {
         String user = permit.login().userId();
         RecordedLogin login = LoginLedger.history(head, permit.device()).logins().reversed().stream()
                 .filter(recorded -> recorded.user().equals(user))
@@ -51,16 +64,17 @@ public final class SignerRights {
                 .orElse(null);
         PermissionsTemplate template = login == null ? null : LoginLedger.template(head, login);
         if (login == null || template == null || memberships.holdsLoginsWithSets()) {
-            return Permissions.NONE;
+            return RecordedRights.NONE;
         }
         try {
-            return memberships
+            Permissions present = memberships
                     .ofLogin(template, user, login.lastMs(), wallMs)
                     .at(head)
                     .full();
+            return new RecordedRights(present, login.lastMs());
         } catch (SetsUnavailableException failure) {
             log.warn("Refusing the changes that user {} has signed: {}", user, failure.getMessage());
-            return Permissions.NONE;
+            return RecordedRights.NONE;
         }
     }
 }

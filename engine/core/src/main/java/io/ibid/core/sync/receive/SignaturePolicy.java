@@ -62,7 +62,7 @@ final class SignaturePolicy implements SignatureRules {
         }
         return verifier.permits().of(signature.signerId(), authorities()).stream()
                 .anyMatch(known ->
-                        known.isValid() && present.of(known.permit(), head).mayWrite(key.collection(), key.id()));
+                        known.isValid() && present.mayWrite(known.permit(), key, head));
     }
 
     @Override
