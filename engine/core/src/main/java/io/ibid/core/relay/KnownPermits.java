@@ -212,7 +212,8 @@ public final class KnownPermits {
         dropped.removeIf(known -> !replaces(added.permit, known.permit));
         if (SyncThreshold.PERMITS_PER_SIGNER.isReachedBy(ofSigner.size() - dropped.size())) {
             dropped.add(ofSigner.stream()
-                    .min(Comparator.comparingLong(known -> known.permit.login().issuedAtMs()))
+                    .min(Comparator.comparing(KnownPermit::isValid)
+                            .thenComparingLong(known -> known.permit.login().issuedAtMs()))
                     .orElseThrow());
         }
         ofSigner.add(added);
@@ -223,11 +224,35 @@ public final class KnownPermits {
         }
         bytes += added.bytes;
         dropped.forEach(this::remove);
-        while (all.size() > 1 && SyncThreshold.KNOWN_PERMITS_BYTES.isExceededBy(bytes)) {
-            dropped.add(all.iterator().next());
-            remove(dropped.getLast());
+        while (SyncThreshold.KNOWN_PERMITS_BYTES.isExceededBy(bytes)) {
+            KnownPermit displaced = displacedBy(added);
+            if (displaced == null) {
+                break;
+            }
+            dropped.add(displaced);
+            remove(displaced);
         }
         return dropped;
+    }
+
+    /**
+     * Returns the earliest lapsed permit, else the earliest one of another device, else null. A valid permit of this
+     * device stays, because no neighbour need have it, and its user's work cannot be delivered without it.
+     */
+    private @Nullable KnownPermit displacedBy(KnownPermit added) {
+        KnownPermit foreign = null;
+        for (KnownPermit known : all) {
+            if (known.equals(added)) {
+                continue;
+            }
+            if (!known.isValid()) {
+                return known;
+            }
+            if (foreign == null && !own.contains(known)) {
+                foreign = known;
+            }
+        }
+        return foreign;
     }
 
     private void remove(KnownPermit dropped) {

@@ -341,9 +341,9 @@ public enum SyncThreshold implements Threshold {
     DEVICE_CACHED_SIGNED_VERSIONS(Range.limit(2_048)),
     /** Signed versions that a reader keeps of one document; a further concurrent one is merged, but not passed on. */
     SIGNED_VERSIONS_PER_DOCUMENT(Range.limit(8)),
-    /** Permits with different rules that a peer keeps of one user on one device; beyond it the oldest is dropped. */
+    /** Permits with different rules that a peer keeps of one user on one device; a lapsed or else the oldest one leaves. */
     PERMITS_PER_SIGNER(Range.limit(8)),
-    /** The size of all permits that a peer keeps; beyond it the one that has arrived first is dropped. */
+    /** The size of all permits that a peer keeps; beyond it lapsed ones leave, and then those of other devices. */
     KNOWN_PERMITS_BYTES(Range.limit(4 << 20)),
     /** Documents that a session offers again when a lapsed permit is renewed. */
     LAPSED_DOCUMENTS(Range.limit(5_000)),
