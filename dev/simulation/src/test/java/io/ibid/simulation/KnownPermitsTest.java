@@ -53,7 +53,9 @@ class KnownPermitsTest {
     @Test
     void an_expired_permit_leaves_before_an_earlier_valid_one() {
         assertThat(keptWithRoomForTwo(
-                        permit(OTHER, "ann", VALID_MS), permit(SELF, "bob", EXPIRED_MS), permit(OTHER, "cat", VALID_MS)))
+                        permit(OTHER, "ann", VALID_MS),
+                        permit(SELF, "bob", EXPIRED_MS),
+                        permit(OTHER, "cat", VALID_MS)))
                 .containsExactly(0, 2);
     }
 

@@ -311,6 +311,56 @@ class SelfGrantTest {
         assertThat(chat.isAdmin("bob")).isTrue();
     }
 
+    /** Logs a user in at the server, on Bob's device. Returns the login, to which the device can switch offline. */
+    private Grant remember(String user) {
+        chat.lab.run(100);
+        Grant login = ChannelLab.grant(user, chat.nowMs(), Grant.NEVER);
+        switchTo(login);
+        chat.record(bob.peerKey(), null, login, 0);
+        return login;
+    }
+
+    private void switchTo(Grant login) {
+        bob.logIn(login);
+        chat.lab.run(500);
+    }
+
+    @Test
+    void a_grant_by_an_admin_who_has_switched_in_offline_stays() {
+        chat.write(server, DELETE_BOB);
+        Grant admin = remember("ann");
+        Grant removed = remember("bob");
+        chat.without(cat, () -> {
+            switchTo(admin);
+            chat.write(bob, ADD_BOB);
+            switchTo(removed);
+        });
+        assertNothingIsUndone();
+        assertThat(chat.isAdmin("bob")).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_self_grant_is_undone_although_an_admin_has_switched_in_and_connected(boolean adminEditsIt) {
+        chat.write(server, DELETE_BOB);
+        Grant admin = remember("ann");
+        remember("bob");
+        chat.without(cat, () -> {
+            chat.write(bob, ADD_BOB);
+            switchTo(admin);
+            if (adminEditsIt) {
+                chat.write(
+                        bob,
+                        "INSERT INTO members DOCUMENTS ({'_id': " + BOB
+                                + ", 'note': 'of Ann'}) ON ID CONFLICT DO UPDATE");
+            }
+            chat.record(bob.peerKey(), null, admin, 0);
+            database(bob).sync().connect(server.address());
+            chat.lab.run(2_000);
+        });
+        assertBobIsRemoved();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_concurrent_edit_of_an_admin_survives(boolean arrivesAfterUndo) {

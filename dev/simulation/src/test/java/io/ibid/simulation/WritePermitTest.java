@@ -10,7 +10,6 @@ import static io.ibid.simulation.CrewLab.signedVersions;
 import static io.ibid.simulation.CrewLab.total;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.removal.SignerRights;
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Login;
@@ -24,6 +23,7 @@ import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.removal.LoginOnDevice;
+import io.ibid.core.removal.SignerRights;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Signatory;

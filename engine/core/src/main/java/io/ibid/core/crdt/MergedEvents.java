@@ -105,7 +105,8 @@ public final class MergedEvents {
         return !event.actor().isInitial() && !UndoActors.contains(event.actor());
     }
 
-    private boolean isNew(Dot event) {
+    /** Returns whether a statement has written the event, and the store lacked it before the merge. */
+    public boolean isNew(Dot event) {
         return isOfStatement(event) && !known.covers(event);
     }
 

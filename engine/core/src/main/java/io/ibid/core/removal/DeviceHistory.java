@@ -143,6 +143,18 @@ record DeviceHistory(List<KnownStore> stores, List<RecordedLogin> logins, long e
         return author;
     }
 
+    /** Returns the user's newest login, or null if the user had not yet logged in at this time of the device's clock. */
+    @Nullable
+    RecordedLogin loginOf(String user, long deviceMs) {
+        RecordedLogin newest = null;
+        for (RecordedLogin login : logins) {
+            if (login.user.equals(user) && (newest != null || login.firstMs + login.clockAheadMs <= deviceMs)) {
+                newest = login;
+            }
+        }
+        return newest;
+    }
+
     Value.Binary encode() {
         ByteWriter out = new ByteWriter().varint(stores.size());
         stores.forEach(store -> out.bytes(store.id.bytes()).varint(store.epoch));

@@ -6,10 +6,13 @@ import io.ibid.core.crdt.Mistake;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.removal.UnitAuthors.AuthorLogin;
+import io.ibid.core.removal.UnitAuthors.SignerClaim;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.threshold.StoreThreshold;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,7 +37,9 @@ final class ReviewedDocuments {
     private final Map<DocumentKey, Record> records = new TreeMap<>();
 
     private long recordBytes;
-    private Map.@Nullable Entry<DocumentKey, MergedEvents> last;
+    private @Nullable MergedDocument last;
+
+    private record MergedDocument(DocumentKey key, MergedEvents events, List<SignerClaim> claims) {}
 
     /**
      * @param positions those of each document's accepted deltas
@@ -60,17 +65,31 @@ final class ReviewedDocuments {
     }
 
     MergedEvents merged(DocumentKey key) {
-        if (last == null || !last.getKey().equals(key)) {
-            List<Integer> accepted = Objects.requireNonNull(positions.get(key));
-            last = Map.entry(
-                    key, merge.apply(accepted.stream().map(deltas::again).toList()));
+        return load(key).events;
+    }
+
+    private MergedDocument load(DocumentKey key) {
+        if (last == null || !last.key.equals(key)) {
+            List<IncomingUnit.Staged> accepted = Objects.requireNonNull(positions.get(key)).stream()
+                    .map(deltas::again)
+                    .toList();
+            List<SignerClaim> claims = new ArrayList<>(0);
+            for (IncomingUnit.Staged entry : accepted) {
+                VersionSignature signature = entry.signature();
+                if (signature != null && signature.isOfDevice()) {
+                    claims.add(new SignerClaim(signature.signerId(), entry.vv()));
+                }
+            }
+            last = new MergedDocument(key, merge.apply(accepted), claims);
         }
-        return last.getValue();
+        return last;
     }
 
     @Nullable
     AuthorLogin authorOf(DocumentKey key, Dot event) {
-        return authors.of(event, merged(key).merged().vv());
+        MergedDocument document = load(key);
+        return authors.of(
+                event, document.events.merged().vv(), document.events.isNew(event) ? document.claims : List.of());
     }
 
     /** Returns the document as sets would see it without these users' changes; null if it is absent or a husk. */

@@ -1,6 +1,5 @@
 package io.ibid.core.removal;
 
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.WritePermit;
@@ -10,6 +9,7 @@ import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.membership.SetsUnavailableException;
 import io.ibid.core.removal.DeviceHistory.RecordedLogin;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.VersionSignature;
 import java.util.Map;
 import java.util.TreeMap;
@@ -49,7 +49,8 @@ public final class SignerRights {
         RecordedRights recorded = bySigner.computeIfAbsent(
                 VersionSignature.signerIdOf(permit.device(), login.userId()), first -> evaluate(permit, head));
         // The recorded login may have expired or been revoked, so it must not widen the permit of another login.
-        return covers(recorded.present, key) && (recorded.loginMs == login.issuedAtMs() || covers(login.permissions(), key));
+        return covers(recorded.present, key)
+                && (recorded.loginMs == login.issuedAtMs() || covers(login.permissions(), key));
     }
 
     private static boolean covers(Permissions rights, DocumentKey key) {

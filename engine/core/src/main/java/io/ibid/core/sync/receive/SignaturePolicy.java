@@ -61,8 +61,7 @@ final class SignaturePolicy implements SignatureRules {
             return rankOf(key, signature) > 0;
         }
         return verifier.permits().of(signature.signerId(), authorities()).stream()
-                .anyMatch(known ->
-                        known.isValid() && present.mayWrite(known.permit(), key, head));
+                .anyMatch(known -> known.isValid() && present.mayWrite(known.permit(), key, head));
     }
 
     @Override
