@@ -216,7 +216,8 @@ final class Account {
             switch (result) {
                 case Accepted accepted -> {
                     forgetExpired();
-                    recordSuccess(accepted.login());
+                    List<PeerKey> listed = accepted.login().authorityKeys();
+                    recordSuccess(accepted.login(), authority -> !listed.contains(authority));
                 }
                 case Failed failed -> recordFailure(failed.cause());
             }
@@ -254,7 +255,7 @@ final class Account {
     private void enter(ServerLogin login) {
         List.copyOf(attempts).forEach(Attempt::discard);
         provider = null;
-        recordSuccess(login);
+        recordSuccess(login, authority -> false);
         handlers.onSwitched();
         onChanged.run();
     }
@@ -267,10 +268,10 @@ final class Account {
                 && !each.login().userId().equals(present));
     }
 
-    private void recordSuccess(ServerLogin login) {
+    private void recordSuccess(ServerLogin login, Predicate<PeerKey> isRetired) {
         exchange.cancel();
         refresh.restart();
-        kept.put(server.toString(), login);
+        kept.put(server.toString(), login, isRetired);
         failure = null;
         reported = null;
     }
@@ -321,7 +322,7 @@ final class Account {
         if (login != null && login.credential().equals(token)) {
             exchange.cancel();
             refresh.cancel();
-            kept.put(server.toString(), login.rejected());
+            continueWith(login.rejected());
             isSavingRejection = true;
             kept.whenSaved(() -> {
                 isSavingRejection = false;
@@ -362,8 +363,16 @@ final class Account {
     }
 
     private void keep(ServerLogin exchanged) {
-        kept.put(server.toString(), exchanged);
+        continueWith(exchanged);
         onChanged.run();
+    }
+
+    /** Replaces the login with a later form of it. That may lack a newer CA, so only a CA that it drops is retired. */
+    private void continueWith(ServerLogin next) {
+        ServerLogin former = last();
+        List<PeerKey> dropped = new ArrayList<>(former == null ? List.of() : former.authorityKeys());
+        dropped.removeAll(next.authorityKeys());
+        kept.put(server.toString(), next, dropped::contains);
     }
 
     void leave(Departure departure) {

@@ -3,6 +3,7 @@ package io.ibid.runtime.login;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.error.RetriedOnFullHeap;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -75,12 +77,19 @@ public final class KeptLogins {
 
     /** Also renews the remembered login of that user. */
     public void put(String server, ServerLogin login) {
+        put(server, login, authority -> false);
+    }
+
+    /** Also removes the server's retired CAs from the remembered logins, so that no switch trusts them again. */
+    void put(String server, ServerLogin login, Predicate<PeerKey> isRetired) {
         Map<String, ServerLogin> next = new TreeMap<>(all());
         next.put(server, login);
         replace(
                 next,
                 remembered().stream()
                         .map(each -> each.isOf(server, login.userId()) ? each.withLogin(login) : each)
+                        .map(each -> each.server().equals(server) ? each.without(isRetired) : each)
+                        .filter(Objects::nonNull)
                         .toList());
     }
 

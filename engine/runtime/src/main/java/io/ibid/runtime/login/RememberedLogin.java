@@ -1,7 +1,9 @@
 package io.ibid.runtime.login;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.PeerKey;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A login to which its user can return with a secret, and without the server. Immutable.
@@ -23,6 +25,16 @@ record RememberedLogin(String server, ServerLogin login, SecretVerifier verifier
     boolean isRevokedBy(Predicate<Grant> isRevoked) {
         LoginCredential certified = login.certified();
         return certified != null && isRevoked.test(certified.grant());
+    }
+
+    /** Returns the part of the login that trusts no retired CA, or null if there is none. */
+    @Nullable
+    RememberedLogin without(Predicate<PeerKey> isRetired) {
+        if (login.authorityKeys().stream().noneMatch(isRetired)) {
+            return this;
+        }
+        ServerLogin rest = login.rejected();
+        return rest.authorityKeys().stream().noneMatch(isRetired) ? withLogin(rest) : null;
     }
 
     RememberedLogin withLogin(ServerLogin renewed) {

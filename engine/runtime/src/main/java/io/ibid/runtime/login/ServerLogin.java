@@ -2,8 +2,10 @@ package io.ibid.runtime.login;
 
 import io.ibid.core.auth.LoginSets;
 import io.ibid.core.env.Clock;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.Value;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +79,11 @@ public record ServerLogin(
     /** Returns the time until half of the lifetime is over; zero once it is. */
     Duration untilHalf() {
         return Duration.ofMillis(Math.max(0, left().toMillis() - lifetime.totalMs() / 2));
+    }
+
+    /** Returns the keys of the CAs that a device with this login trusts. */
+    List<PeerKey> authorityKeys() {
+        return certified == null ? List.of() : certified.authorityKeys();
     }
 
     public boolean isHalfOver() {

@@ -10,10 +10,13 @@ import io.ibid.DittoQueryResult;
 import io.ibid.server.RealServer;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -176,6 +179,48 @@ final class SharedTillTest {
         switchTo("ann", "1111");
         ofAnn.join();
         assertThat(rows(server, "SELECT * FROM orders")).hasSize(2);
+    }
+
+    private void changeAuthority(String step) {
+        assertThat(server.call("POST", "/api/v5/auth/authority/" + step, null).statusCode())
+                .isEqualTo(200);
+    }
+
+    private String savedAuthorities() throws IOException {
+        return Pattern.compile("\"caCertificates\":\\[[^]]*]")
+                .matcher(Files.readString(folder.resolve(ShopFixture.TILL).resolve("ditto_auth/logins")))
+                .results()
+                .map(list -> list.group().contains(",") ? "two" : "one")
+                .collect(Collectors.joining(" "));
+    }
+
+    @Test
+    void a_login_removes_a_retired_authority_from_the_remembered_logins() throws IOException {
+        till.sync.stop();
+        remember("1111");
+        changeAuthority("rotate");
+        logIn("ben", "south");
+        remember("2222");
+        assertThat(till.getAuth().getRememberedUsers()).containsExactly("ann", "ben");
+        assertThat(savedAuthorities()).contains("two");
+
+        changeAuthority("retire");
+        logIn("cat", "south");
+        assertThatThrownBy(() -> switchTo("ann", "1111")).hasMessageContaining("remembers no login");
+        switchTo("ben", "2222");
+        assertThat(savedAuthorities()).isEqualTo("one one");
+        till.sync.start();
+        order("south").join();
+    }
+
+    @Test
+    void a_retirement_during_a_session_erases_the_remembered_logins_of_that_authority() {
+        remember("1111");
+        changeAuthority("rotate");
+        logIn("ben", "south");
+        remember("2222");
+        changeAuthority("retire");
+        Wait.until(() -> till.getAuth().getRememberedUsers().equals(List.of("ben")));
     }
 
     @Test
