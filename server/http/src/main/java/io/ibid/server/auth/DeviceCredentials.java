@@ -65,6 +65,9 @@ public final class DeviceCredentials {
     /** The entry with the fingerprint under which development certificates were issued; absent if none is in use. */
     private static final String DEVELOPMENT_ENTRY = "development";
 
+    /** Present if some of those certificates are of the {@link NamedUserProvider}, whose name a webhook may have too. */
+    private static final String NAMED_USERS_ENTRY = "development users";
+
     private final OpenDatabase database;
     private final KnownLogins known;
     private final InstantSource clock;
@@ -139,7 +142,7 @@ public final class DeviceCredentials {
     }
 
     /** Records that a development certificate is in use, so that the next change of its configuration revokes it. */
-    private void recordDevelopmentLogin(String fingerprint) throws LoginException {
+    private void recordDevelopmentLogin(String fingerprint, String provider) throws LoginException {
         providersLock.lock();
         try {
             if (!fingerprint.equals(configuration.developmentFingerprint())) {
@@ -147,6 +150,9 @@ public final class DeviceCredentials {
             }
             if (database.localState().get(NAMESPACE, DEVELOPMENT_ENTRY) == null) {
                 database.localState().put(NAMESPACE, DEVELOPMENT_ENTRY, Value.of(fingerprint));
+            }
+            if (provider.equals(NamedUserProvider.NAME) && database.localState().get(NAMESPACE, NAMED_USERS_ENTRY) == null) {
+                database.localState().put(NAMESPACE, NAMED_USERS_ENTRY, Value.TRUE);
             }
         } finally {
             providersLock.unlock();
@@ -175,6 +181,10 @@ public final class DeviceCredentials {
         if (issuedUnder != null && !issuedUnder.equals(Value.of(configuration.developmentFingerprint()))) {
             String reason = "the configuration of development logins has changed";
             revoke("userID = '" + DevelopmentLogins.USER_ID + "'", Value.Struct.EMPTY, reason);
+            if (database.localState().get(NAMESPACE, NAMED_USERS_ENTRY) != null) {
+                revoke("provider = '" + NamedUserProvider.NAME + "'", Value.Struct.EMPTY, reason);
+                database.localState().remove(NAMESPACE, NAMED_USERS_ENTRY);
+            }
             database.localState().remove(NAMESPACE, DEVELOPMENT_ENTRY);
             log.info("revoked the development logins of database {}: {}", database.databaseId(), reason);
         }
@@ -219,8 +229,8 @@ public final class DeviceCredentials {
         Configuration used = configuration;
         Identity identity = authenticate(used, device, provider, token, request);
         long expiresAtMs = clock.millis() + identity.lifetime().toMillis();
-        boolean isDevelopment = provider.equals(Logins.DEVELOPMENT);
-        Grant grant = identity.grant(issuedAtMs, expiresAtMs).withProvider(isDevelopment ? "" : provider);
+        boolean isDevelopment = used.providers().usesDevelopmentToken(provider);
+        Grant grant = identity.grant(issuedAtMs, expiresAtMs).withProvider(provider.equals(Logins.DEVELOPMENT) ? "" : provider);
         rejectIfRevoked(
                 device,
                 identity.grant(identity.authenticatedAtMs(issuedAtMs), expiresAtMs)
@@ -236,7 +246,7 @@ public final class DeviceCredentials {
             requireExchangeable(response);
         }
         if (isDevelopment && rotation != null) {
-            recordDevelopmentLogin(used.developmentFingerprint());
+            recordDevelopmentLogin(used.developmentFingerprint(), provider);
         }
 
         recordAuthor(new LoginOnDevice(

@@ -75,6 +75,9 @@ public final class IdentityProviders {
      */
     IdentityProviders withOwn(List<IdentityProvider> own, @Nullable String ownToken, boolean keepsServers) {
         Map<String, IdentityProvider> all = new LinkedHashMap<>(keepsServers ? byName : Map.of());
+        if (ownToken != null && all.get(NamedUserProvider.NAME) instanceof NamedUserProvider named) {
+            all.put(named.name(), named.withToken(ownToken));
+        }
         all.putAll(byName(own));
         boolean usesServersToken = keepsServers && ownToken == null && development.token() != null && !isTokenDefault;
         return new IdentityProviders(
@@ -99,6 +102,11 @@ public final class IdentityProviders {
 
     DevelopmentLogins development() {
         return development;
+    }
+
+    /** Returns whether the development token is what this provider accepts, so that its logins end with that token. */
+    boolean usesDevelopmentToken(String providerName) {
+        return providerName.equals(Logins.DEVELOPMENT) || byName.get(providerName) instanceof NamedUserProvider;
     }
 
     Identity authenticate(

@@ -17,7 +17,7 @@ import java.time.Duration;
  * nothing here.
  */
 public final class NamedUserProvider implements IdentityProvider {
-    private static final String NAME = "test";
+    static final String NAME = "test";
     private static final String USER_CLAIM = OidcProvider.DEFAULT_USER_CLAIM;
 
     private final String prefix;
@@ -31,10 +31,23 @@ public final class NamedUserProvider implements IdentityProvider {
      * @throws IbidException if the permissions are invalid
      */
     public NamedUserProvider(String developmentToken, String databaseId, Value.Struct permissions) {
+        this(developmentToken, databaseId, parse(permissions));
+    }
+
+    private NamedUserProvider(String developmentToken, String databaseId, PermissionsTemplate template) {
         this.prefix = developmentToken + ":";
         this.databaseId = databaseId;
+        this.template = template;
+    }
+
+    /** Returns the provider of a database whose own development token replaces the server's. */
+    NamedUserProvider withToken(String developmentToken) {
+        return new NamedUserProvider(developmentToken, databaseId, template);
+    }
+
+    private static PermissionsTemplate parse(Value.Struct permissions) {
         try {
-            this.template = PermissionsTemplate.parse(permissions);
+            return PermissionsTemplate.parse(permissions);
         } catch (IbidException e) {
             throw new IbidException(ErrorCode.VALIDATION, "cannot use --dev-permissions: " + e.getMessage(), e);
         }
@@ -67,7 +80,7 @@ public final class NamedUserProvider implements IdentityProvider {
         String presented = token.substring(0, Math.min(token.length(), prefix.length()));
         if (!MessageDigest.isEqual(
                 presented.getBytes(StandardCharsets.UTF_8), prefix.getBytes(StandardCharsets.UTF_8))) {
-            throw rejected("it must begin with the server's --dev-token and a colon");
+            throw rejected("it must begin with the --dev-token and a colon");
         }
         try {
             Value.Struct claims = claims(token.substring(prefix.length()));
