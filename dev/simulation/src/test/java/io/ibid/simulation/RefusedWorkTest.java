@@ -6,7 +6,15 @@ import static io.ibid.simulation.CrewLab.total;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.crdt.DeltaCodec;
 import io.ibid.core.crdt.Document;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.store.change.IncomingUnit;
+import io.ibid.core.store.change.Proposal;
+import io.ibid.core.store.change.Refusals;
+import io.ibid.core.store.decision.Head;
+import io.ibid.core.store.decision.RefusalKeeper;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.refusal.RefusalReview;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.image.LocalStateTable;
@@ -21,6 +29,7 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -186,6 +195,119 @@ class RefusedWorkTest {
         assertThat(Json.write(Record.of(CrewLab.order("bob/1"), kept).row().document()))
                 .contains("total")
                 .doesNotContain("4111");
+    }
+
+    @Test
+    void a_late_edit_of_an_evicted_document_is_listed_without_values_and_cannot_be_accepted() {
+        annEditsLate(() -> lab.write(server, t -> Lab.evict(t, ORDERS, "bob/1")));
+        assertThat(keptValues()).doesNotContain("4111");
+        assertThat(accept(onlyId())).isEqualTo(RefusalReview.Outcome.UNMERGEABLE);
+    }
+
+    @Test
+    void a_late_edit_of_a_document_that_was_deleted_and_inserted_again_lists_no_deleted_value() {
+        annEditsLate(() -> {
+            lab.write(server, t -> Lab.delete(t, ORDERS, "bob/1"));
+            lab.write(server, t -> Lab.insert(t, ORDERS, "bob/1", "paid", 1));
+        });
+        assertThat(keptValues()).contains("total").doesNotContain("4111");
+    }
+
+    @Test
+    void a_late_edit_lists_no_deleted_value_after_the_tombstone_is_purged() {
+        annEditsLate(() -> {
+            lab.write(server, t -> Lab.delete(t, ORDERS, "bob/1"));
+            for (int day = 0; day < 33; day++) {
+                crew.sell(server, "today", day);
+                lab.run(DAY_MS);
+            }
+            try (Published now = database(server).published()) {
+                assertThat(now.record(CrewLab.order("bob/1"))).isNull();
+            }
+        });
+        assertThat(keptValues()).contains("total").doesNotContain("4111");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_erasure_between_a_refusal_and_its_listing_leaves_no_value(boolean evicts) {
+        annEditsLate(() -> beforeListing(() -> lab.begin(server, t -> {
+            if (evicts) {
+                Lab.evict(t, ORDERS, "bob/1");
+            } else {
+                Lab.delete(t, ORDERS, "bob/1");
+            }
+        })));
+        assertThat(total(server, "bob/1")).isEqualTo("nothing");
+        assertThat(keptValues()).isNotEmpty().doesNotContain("4111");
+    }
+
+    /** Lets the next sessions run the task between the review of a requested version and the write that lists it. */
+    private void beforeListing(Runnable task) {
+        RefusalKeeper keeper = database(server).sync().access().refusalKeeper();
+        database(server).sync().access().setRefusalKeeper(new RefusalKeeper() {
+            @Override
+            public Collector collectFrom(PeerKey device, String userId) {
+                Collector collector = keeper.collectFrom(device, userId);
+                return new Collector() {
+                    @Override
+                    public Proposal review(Head head, IncomingUnit unit, Refusals refusals, Proposal proposal) {
+                        return collector.review(head, unit, refusals, proposal);
+                    }
+
+                    @Override
+                    public void onRequested(DocumentKey document) {
+                        collector.onRequested(document);
+                    }
+
+                    @Override
+                    public boolean wasRequested(DocumentKey document) {
+                        return collector.wasRequested(document);
+                    }
+
+                    @Override
+                    public void onApplied() {
+                        if (wasRequested(CrewLab.order("bob/1"))) {
+                            task.run();
+                        }
+                        collector.onApplied();
+                    }
+                };
+            }
+        });
+    }
+
+    /** Ann edits Bob's order offline, and connects after the erasure. */
+    private void annEditsLate(Runnable erasure) {
+        lab.write(server, t -> Lab.insert(t, ORDERS, "bob/1", "card", "4111"));
+        SimulatedPeer ann = crew.tablet("ann", server);
+        lab.run(2_000);
+        crew.disconnect(ann, server);
+        editAndHide(ann, "bob/1");
+        erasure.run();
+        ann.logIn(crew.grant("ann", CrewLab.rightsOf("ann"), DAY_MS));
+        crew.connect(ann, server);
+    }
+
+    /** A hidden edit reaches the server with all fields of its document. */
+    private void editAndHide(SimulatedPeer tablet, String id) {
+        lab.write(tablet, t -> {
+            Lab.insert(t, ORDERS, id, "total", 2);
+            Lab.evict(t, ORDERS, id);
+        });
+    }
+
+    /** Returns the stored bytes of all listed versions, as text. */
+    private String keptValues() {
+        StringBuilder kept = new StringBuilder();
+        try (Published now = database(server).published()) {
+            for (Value.Struct row : rows()) {
+                String id = ((Value.Text) row.get("_id")).value();
+                byte[] delta = DeltaCodec.encode(RefusedTable.delta(now.image().snapshot(), id));
+                kept.append(new String(delta, StandardCharsets.ISO_8859_1));
+            }
+        }
+        return kept.toString();
     }
 
     @Test

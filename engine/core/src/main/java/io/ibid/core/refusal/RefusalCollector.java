@@ -2,8 +2,6 @@ package io.ibid.core.refusal;
 
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.DeltaCodec;
-import io.ibid.core.crdt.Document;
-import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
@@ -21,7 +19,6 @@ import io.ibid.core.store.image.RefusedTable;
 import io.ibid.core.store.image.RefusedVersion;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.Signatory;
 import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.threshold.StoreThreshold;
@@ -54,7 +51,16 @@ final class RefusalCollector implements RefusalKeeper.Collector {
 
     @SuppressWarnings("ArrayRecordComponent")
     private record Found(
-            long author, VersionVector version, RefusedVersion.Details details, byte[] delta, boolean isReadable) {}
+            long author, VersionVector version, RefusedVersion.Details details, byte[] delta, boolean isReadable) {
+        /** Called in the write that lists the version, since an erasure may commit after the unit was reviewed. */
+        Found withoutErasedValues(Head head) {
+            DocumentKey key = details.document();
+            byte[] kept = DeltaCodec.encode(ErasedValues.removeFrom(DeltaCodec.decode(delta), key, head.newest()));
+            RefusedVersion.Details resized = new RefusedVersion.Details(
+                    key, details.userId(), details.device(), details.deliveredBy(), kept.length);
+            return new Found(author, version, resized, kept, isReadable);
+        }
+    }
 
     private final Writer writer;
     private final PeerKey device;
@@ -180,7 +186,7 @@ final class RefusalCollector implements RefusalKeeper.Collector {
         if (!RefusalQuota.of(head).hasRoomFor(author)) {
             return;
         }
-        byte[] delta = DeltaCodec.encode(withoutErasedValues(head.record(key), staged.delta()));
+        byte[] delta = DeltaCodec.encode(staged.delta());
         RefusedVersion.Details details =
                 new RefusedVersion.Details(key, author, authorsDevice.toString(), device.toString(), delta.length);
         found.computeIfAbsent(key, first -> new ArrayList<>())
@@ -188,16 +194,6 @@ final class RefusalCollector implements RefusalKeeper.Collector {
                         VersionSignature.signerIdOf(authorsDevice, author), staged.vv(), details, delta, isReadable));
         foundBytes += RefusalQuota.charge(delta.length);
         wanted.computeIfPresent(key, (same, version) -> version.isAtMost(staged.vv()) ? null : version);
-    }
-
-    /** A late edit of a deleted document must not bring the deleted values into the list. */
-    private static Delta withoutErasedValues(@Nullable Record stored, Delta delta) {
-        if (stored == null || !stored.isTombstone()) {
-            return delta;
-        }
-        Document merged = stored.document();
-        merged.merge(delta, 1);
-        return merged.extract(Known.NOTHING);
     }
 
     @Override
@@ -238,7 +234,8 @@ final class RefusalCollector implements RefusalKeeper.Collector {
                     RefusedTable.versions(head.newest().image().snapshot(), hash);
             List<RefusedVersion> after = new ArrayList<>(before);
             Map<String, byte[]> deltas = new TreeMap<>();
-            for (Found addition : additions) {
+            for (Found reviewed : additions) {
+                Found addition = reviewed.withoutErasedValues(head);
                 RefusedVersion added = add(head, addition, after);
                 if (added != null && added.details() != null) {
                     deltas.put(added.id(), addition.delta);

@@ -103,7 +103,8 @@ public final class PurgeRecords {
         return horizon(collection) != 0 && base.snapshot().get(Keys.purgeRecord(collection, id)) != null;
     }
 
-    private static boolean hasValue(Delta delta, Predicate<Dot> isWrittenBy) {
+    /** Whether the delta has a cell, other than a removal, of one of these events. */
+    public static boolean hasValue(Delta delta, Predicate<Dot> isWrittenBy) {
         for (int i = 0; i < delta.slots().size(); i++) {
             Slot slot = delta.slots().slot(i);
             for (int j = 0; j < slot.size(); j++) {
