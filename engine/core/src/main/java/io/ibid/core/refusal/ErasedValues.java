@@ -30,7 +30,13 @@ final class ErasedValues {
         return stored != null
                 ? kept
                 : new Delta(
-                        kept.vv(), kept.reap(), kept.epochs(), kept.slots(), kept.complete(), kept.floor(), /* hint= */ null);
+                        kept.vv(),
+                        kept.reap(),
+                        kept.epochs(),
+                        kept.slots(),
+                        kept.complete(),
+                        kept.floor(),
+                        /* hint= */ null);
     }
 
     /** Applies the deletions that the author has not seen, as accepting the delta would. */

@@ -151,7 +151,8 @@ public final class DeviceCredentials {
             if (database.localState().get(NAMESPACE, DEVELOPMENT_ENTRY) == null) {
                 database.localState().put(NAMESPACE, DEVELOPMENT_ENTRY, Value.of(fingerprint));
             }
-            if (provider.equals(NamedUserProvider.NAME) && database.localState().get(NAMESPACE, NAMED_USERS_ENTRY) == null) {
+            if (provider.equals(NamedUserProvider.NAME)
+                    && database.localState().get(NAMESPACE, NAMED_USERS_ENTRY) == null) {
                 database.localState().put(NAMESPACE, NAMED_USERS_ENTRY, Value.TRUE);
             }
         } finally {
@@ -230,7 +231,8 @@ public final class DeviceCredentials {
         Identity identity = authenticate(used, device, provider, token, request);
         long expiresAtMs = clock.millis() + identity.lifetime().toMillis();
         boolean isDevelopment = used.providers().usesDevelopmentToken(provider);
-        Grant grant = identity.grant(issuedAtMs, expiresAtMs).withProvider(provider.equals(Logins.DEVELOPMENT) ? "" : provider);
+        Grant grant = identity.grant(issuedAtMs, expiresAtMs)
+                .withProvider(provider.equals(Logins.DEVELOPMENT) ? "" : provider);
         rejectIfRevoked(
                 device,
                 identity.grant(identity.authenticatedAtMs(issuedAtMs), expiresAtMs)

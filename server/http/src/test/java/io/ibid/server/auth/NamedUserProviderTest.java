@@ -3,7 +3,6 @@ package io.ibid.server.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Permissions;
-import io.ibid.core.value.Value;
 import io.ibid.server.RealServer;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +21,7 @@ final class NamedUserProviderTest {
     NamedUserProviderTest() throws Exception {}
 
     private RealServer serverWith(String token) {
-        IdentityProvider named = new NamedUserProvider(token, "demo", (Value.Struct) Permissions.ALL.toValue());
+        IdentityProvider named = new NamedUserProvider(token, "demo", Permissions.ALL.toValue());
         return new RealServer(data, options -> options.developmentToken(token).providers(List.of(named)));
     }
 
