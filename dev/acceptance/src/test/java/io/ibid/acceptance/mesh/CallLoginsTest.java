@@ -218,7 +218,7 @@ class CallLoginsTest {
     }
 
     @Test
-    void theWorkOfAFormerUserIsHiddenAndArrivesWhenThatUserReturns() {
+    void the_hidden_work_of_a_former_user_arrives_with_the_next_login() {
         BlockingQueue<Value> status = send("auth.observe", "{}");
         send("auth.handler", "{}");
         logIn("ann");
@@ -230,13 +230,12 @@ class CallLoginsTest {
         assertThat(ordersOfDevice()).isEmpty();
         order("bob");
         call("sync.start", "{}");
-        Wait.until("Bob's order has arrived", () -> ordersOfServer() == 1);
+        Wait.until("both orders have arrived", () -> ordersOfServer() == 2);
 
         call("auth.logout", "{}");
         assertThat(call("sync.isActive", "{}")).isEqualTo(Value.FALSE);
         logIn("ann");
         assertThat(call("sync.start", "{}")).as("the handler outlives a logout").isEqualTo(Value.NULL);
-        Wait.until("Ann's order has arrived", () -> ordersOfServer() == 2);
     }
 
     @Test
