@@ -947,10 +947,13 @@ public final class Oracle {
 
     /**
      * Returns the events that a write builds on: those of the stored document, and those of a hidden copy that it
-     * continues from.
+     * continues from. An INITIAL document continues from no copy, but repeats the event that one may have.
      */
     private static VersionVector knownToWriter(Head head, Change.Write write) {
         DocumentKey key = write.key();
+        if (write.delta().vv().filter(event -> !event.actor().isInitial()).size() == 0) {
+            return head.vv(key);
+        }
         HiddenCopies hidden = head.newest().retained();
         return Stream.of(hidden.get(key), hidden.deliveredCopy(key))
                 .filter(Objects::nonNull)
