@@ -56,14 +56,15 @@ export function useQuery<T = Untyped, U extends DQLQueryArguments = DQLQueryArgu
   const onError = useLatest(params.onError ?? ((error) => console.error(`[ibid] useQuery failed: ${query}`, error)));
   const call = { query, args: queryArguments };
   const results = useRef(0);
-  const shownResults = results.current;
+  // React abandons a render in which no state has changed, and then never starts the source of its key. So each result changes a state.
+  const [shownResults, setShownResults] = useState(0);
   const volatility = useVolatility(call, () => results.current !== shownResults);
   const key = keyOf(volatility.keyOf(call), [persistenceDirectory, Boolean(localOnly), priority, loading]);
   const { resets, reset, onSettled } = useReset(key);
   const watcher = useRef<QueryWatcher<T> | undefined>(undefined);
   const state = useSource<QueryState<T>>(ditto, `${resets.count} ${key}`, (publish) => {
     const show = (next: QueryState<T>) => {
-      results.current++;
+      setShownResults(++results.current);
       publish(next);
       onSettled();
     };
