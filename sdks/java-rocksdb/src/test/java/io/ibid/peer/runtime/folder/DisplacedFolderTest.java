@@ -3,6 +3,8 @@ package io.ibid.peer.runtime.folder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.testkit.Wait;
+import java.io.File;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -108,12 +110,9 @@ class DisplacedFolderTest {
     }
 
     @Test
-    void a_removed_folder_is_reported_before_anybody_writes_and_is_not_created_again() throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            files.toList()
-                    .reversed()
-                    .forEach(file -> assertThat(file.toFile().delete()).isTrue());
-        }
+    void a_removed_folder_is_reported_before_anybody_writes_and_is_not_created_again() {
+        // RocksDB creates and deletes files in the background, so one pass may not empty the folder.
+        Wait.until(() -> removeTree(folder.toFile()));
         assertThat(Folders.run(database, "SELECT * FROM system:sync_diagnosis").toString())
                 .contains("storage_failed", "the folder " + folder + " was removed");
         assertWritesFail(folder + " was removed");
@@ -121,6 +120,11 @@ class DisplacedFolderTest {
         assertThat(Folders.run(database, "SELECT * FROM orders")).hasSize(2);
         database.close();
         assertThat(folder).doesNotExist();
+    }
+
+    private static boolean removeTree(File tree) {
+        Stream.ofNullable(tree.listFiles()).flatMap(Stream::of).forEach(DisplacedFolderTest::removeTree);
+        return tree.delete();
     }
 
     private void addPhoto() {
