@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
             "  ./ibid simulate --seeds 1..100",
             "  ./ibid simulate --seed 42 --peers 5 --trace",
             "  ./ibid simulate --seeds 1..1000 --storm --thresholds tiny",
-            "  ./ibid simulate --seeds 1..100 --break nofloor     must fail: it disables a rule",
+            "  ./ibid simulate --seeds 1..100 --break skip-floor-check   must fail: it disables a rule",
             "  ./ibid simulate --seeds 1..100 --cluster           servers that fail over on a simulated log",
             "  ./ibid simulate --seeds 1..100 --teams             permissions that follow changing memberships",
             "  ./ibid simulate --long                             5000 seeds and one large run: 10 to 15 minutes on 2 cores"
@@ -195,7 +195,7 @@ public final class SimulateCommand implements Callable<Integer> {
         if (hasTeams || (broken != null && Rule.valueOf(ablation.name()).needsTeams())) {
             return teams(range, ablation);
         }
-        if (isCluster || ablation == Ablation.NOFENCE) {
+        if (isCluster || ablation == Ablation.IGNORE_DEPOSING_CLAIM) {
             return failovers(range, ablation);
         }
         if (isLong) {
@@ -325,8 +325,9 @@ public final class SimulateCommand implements Callable<Integer> {
         if (peers != 0 || isStormy || thresholds != null || isLong || shrunk) {
             throw CommandFailure.usage("--cluster can only be combined with --seed, --seeds, --trace and --break");
         }
-        if (broken != null && ablation != Ablation.NOFENCE) {
-            throw CommandFailure.usage("--break " + broken + " is not a rule of --cluster; its only rule is nofence");
+        if (broken != null && ablation != Ablation.IGNORE_DEPOSING_CLAIM) {
+            throw CommandFailure.usage(
+                    "--break " + broken + " is not a rule of --cluster; its only rule is ignore-deposing-claim");
         }
         if (traced && seed == null) {
             throw CommandFailure.usage("--trace needs --seed");

@@ -37,7 +37,8 @@ class SimulateCommandTest {
     @Test
     @Tag("slow")
     void a_broken_rule_is_noticed_and_the_seed_is_told() {
-        assertThat(run("simulate", "--seeds", "1..100", "--break", "halfunit")).isEqualTo(1);
+        assertThat(run("simulate", "--seeds", "1..100", "--break", "unit-in-two-commits"))
+                .isEqualTo(1);
         assertThat(err.toString()).startsWith("error: seed ").contains("repeat it with ./ibid simulate --seed ");
         assertThat(out.toString().lines().count()).isGreaterThan(2);
     }
@@ -63,7 +64,8 @@ class SimulateCommandTest {
 
     @Test
     void a_rule_of_the_kernel_is_missed_in_the_history_of_one_document() {
-        assertThat(run("simulate", "--seeds", "1..100", "--break", "nozero")).isEqualTo(1);
+        assertThat(run("simulate", "--seeds", "1..100", "--break", "increment-opens-epoch"))
+                .isEqualTo(1);
         assertThat(err.toString()).startsWith("error: seed ").contains("kernel history");
     }
 
@@ -80,8 +82,8 @@ class SimulateCommandTest {
     void a_cluster_passes_with_fencing_and_fails_without() {
         assertThat(run("simulate", "--seed", "2", "--cluster")).isZero();
         assertThat(out.toString()).containsPattern("^seed 2: \\d+ terms, .*: no violations");
-        assertThat(run("simulate", "--break", "nofence")).isEqualTo(1);
-        assertThat(err.toString()).contains("--break nofence --cluster");
+        assertThat(run("simulate", "--break", "ignore-deposing-claim")).isEqualTo(1);
+        assertThat(err.toString()).contains("--break ignore-deposing-claim --cluster");
     }
 
     @Test
@@ -91,22 +93,22 @@ class SimulateCommandTest {
         assertThat(out.toString())
                 .containsPattern("^seed 2: checked .*: no violations")
                 .contains("M1 versions: ");
-        assertThat(run("simulate", "--break", "ungatedsend")).isEqualTo(1);
-        assertThat(err.toString()).contains("M1", "--break ungatedsend --teams");
+        assertThat(run("simulate", "--break", "send-with-stale-sets")).isEqualTo(1);
+        assertThat(err.toString()).contains("M1", "--break send-with-stale-sets --teams");
     }
 
     @Test
     void the_rules_are_listed() {
         assertThat(run("simulate", "--break", "list")).isZero();
         assertThat(out.toString())
-                .containsPattern("I2 +progressive, nofloor, nodepart")
-                .containsPattern("I14 +applyclock\n");
+                .containsPattern("I2 +show-chunks-before-cut, skip-floor-check, skip-departures")
+                .containsPattern("I14 +read-clock-when-applying\n");
     }
 
     @Test
     @Tag("slow")
     void a_run_that_goes_wrong_is_shrunk() {
-        assertThat(run("simulate", "--seed", "1", "--break", "halfunit", "--shrink"))
+        assertThat(run("simulate", "--seed", "1", "--break", "unit-in-two-commits", "--shrink"))
                 .isEqualTo(1);
         assertThat(out.toString()).contains("# only the first ").contains("  begin  ");
     }

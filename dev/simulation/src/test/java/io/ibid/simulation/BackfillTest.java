@@ -171,7 +171,7 @@ class BackfillTest extends SessionFixture {
     @Tag("slow")
     void a_scope_that_opens_while_a_backfill_is_broken_off_keeps_nothing_back() {
         assertThat(hasBarge()).isTrue();
-        try (Tuning.Scope broken = Ablation.TAGCUT.install()) {
+        try (Tuning.Scope broken = Ablation.RESUME_AFTER_FILTER_CHANGE.install()) {
             assertThat(hasBarge()).isFalse();
         }
     }
@@ -202,7 +202,7 @@ class BackfillTest extends SessionFixture {
     @Test
     void a_document_that_had_to_be_resent_is_requested_in_the_next_session() {
         assertThat(hasPainted()).isTrue();
-        try (Tuning.Scope broken = Ablation.NEEDLOST.install()) {
+        try (Tuning.Scope broken = Ablation.RESUME_DROPS_NEEDED.install()) {
             assertThat(hasPainted()).isFalse();
         }
     }

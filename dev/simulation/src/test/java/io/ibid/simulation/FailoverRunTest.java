@@ -58,7 +58,7 @@ class FailoverRunTest {
 
     @Test
     void a_leader_without_fencing_is_caught() {
-        Ablation unfenced = Rule.NOFENCE.ablation();
+        Ablation unfenced = Rule.IGNORE_DEPOSING_CLAIM.ablation();
         assertThat(LongStream.rangeClosed(1, 10)
                         .mapToObj(seed -> run(seed, unfenced).violation()))
                 .anyMatch(

@@ -112,7 +112,7 @@ class HeldTest extends SessionFixture {
     /** The same run with the rule disabled. */
     @Test
     void without_the_held_request_the_old_version_stays_for_ever() {
-        try (Tuning.Scope broken = Ablation.NOHELD.install()) {
+        try (Tuning.Scope broken = Ablation.SKIP_HELD_INQUIRY.install()) {
             deviceAway();
             paint(server, lab, "c", "red");
             deviceBack();

@@ -22,7 +22,7 @@ class PermissionTest {
         SimulationRuns.inOrder(
                 0,
                 SEEDS - 1,
-                seed -> SimulationRun.run(Bias.plan(seed, 0, Rule.NOREVOKE.ablation(), Ablation.NONE)),
+                seed -> SimulationRun.run(Bias.plan(seed, 0, Rule.KEEP_AFTER_RIGHT_ENDS.ablation(), Ablation.NONE)),
                 report -> {
                     assertThat(report.violation()).as("seed %d", report.seed()).isNull();
                     assertThat(report.messages()).as("seed %d", report.seed()).contains("RESET RIGHTS");

@@ -231,7 +231,7 @@ class ReconcileTest extends SessionFixture {
     /** The same run with the rule disabled. */
     @Test
     void counts_alone_do_not_distinguish_sets() {
-        try (Tuning.Scope broken = Ablation.RECONCOUNT.install()) {
+        try (Tuning.Scope broken = Ablation.RECONCILE_BY_COUNT.install()) {
             twoCopies(20, CARS);
             lab.start(friend, List.of(), CARS);
             lab.write(friend, t -> Lab.set(t, "cars", "c", "color", "red"));

@@ -161,7 +161,7 @@ class RestoreTest {
 
     @Test
     void without_comparing_the_chain_writes_of_the_restored_device_are_dropped() {
-        try (Tuning.Scope broken = Ablation.NOCHAIN.install()) {
+        try (Tuning.Scope broken = Ablation.SKIP_COMMIT_CHAIN_CHECK.install()) {
             begin();
             restore(false);
             lab.write(one, t -> Lab.insert(t, "cars", "new1", "color", "green"));

@@ -165,7 +165,7 @@ class RollbackTest extends SessionFixture {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"NONE", "ONEACTOR"})
+    @EnumSource(names = {"NONE", "ONE_ACTOR_PER_STORE"})
     void a_deletion_of_the_lost_history_stands(Ablation olderRelease) {
         try (Tuning.Scope scope = olderRelease.install()) {
             deleteInLostHistory();
@@ -191,7 +191,7 @@ class RollbackTest extends SessionFixture {
     /** Here all openings write under one actor, as those of release 0.3.0 did. */
     @Test
     void the_fields_of_two_histories_of_one_actor_merge_and_the_counter_is_reported() {
-        try (Tuning.Scope oneActor = Ablation.ONEACTOR.install()) {
+        try (Tuning.Scope oneActor = Ablation.ONE_ACTOR_PER_STORE.install()) {
             connect();
 
             rollBackPaidOrder(device);

@@ -33,10 +33,10 @@ class RuleTest {
     /** The rules that the histories of single documents, failovers or teams check have their own tests. */
     static Stream<Rule> rules() {
         return Arrays.stream(Rule.values())
-                .filter(rule -> rule != Rule.NOFENCE && !rule.needsTeams())
-                .filter(rule -> rule == Rule.NOFLOOR
-                        || rule == Rule.AMNESIA
-                        || rule == Rule.LWWDROP
+                .filter(rule -> rule != Rule.IGNORE_DEPOSING_CLAIM && !rule.needsTeams())
+                .filter(rule -> rule == Rule.SKIP_FLOOR_CHECK
+                        || rule == Rule.KEEP_ACTOR_AFTER_EVICT
+                        || rule == Rule.DROP_LOSING_SIBLINGS
                         || !Histories.rules().contains(rule.ablation()));
     }
 

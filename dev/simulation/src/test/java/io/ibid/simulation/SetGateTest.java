@@ -85,7 +85,7 @@ class SetGateTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void the_removing_commit_is_not_sent_and_the_old_login_is_not_admitted_again(boolean isGated) {
-        try (Tuning.Scope scope = (isGated ? Ablation.NONE : Ablation.UNGATEDSEND).install()) {
+        try (Tuning.Scope scope = (isGated ? Ablation.NONE : Ablation.SEND_WITH_STALE_SETS).install()) {
             SimulatedPeer removed = member();
             SimulatedPeer other = member();
             lab.write(server, t -> {
@@ -102,7 +102,7 @@ class SetGateTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void of_two_admins_who_remove_each_other_the_first_wins(boolean isGated) {
-        try (Tuning.Scope scope = (isGated ? Ablation.NONE : Ablation.UNGATEDWRITE).install()) {
+        try (Tuning.Scope scope = (isGated ? Ablation.NONE : Ablation.WRITE_WITH_STALE_SETS).install()) {
             SimulatedPeer first = member();
             SimulatedPeer second = member();
             for (int i = 0; i < 5_000; i++) { // both units queue for the write lock behind these

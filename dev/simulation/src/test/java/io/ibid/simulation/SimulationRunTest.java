@@ -112,7 +112,7 @@ class SimulationRunTest {
     void a_run_that_goes_wrong_is_found_again_in_a_smaller_one() {
         for (long seed = 0; seed < 20; seed++) {
             SimulationRun.Report small =
-                    Shrinking.shrink(seed, new RunOptions(0, Ablation.HALFUNIT, false), line -> {});
+                    Shrinking.shrink(seed, new RunOptions(0, Ablation.UNIT_IN_TWO_COMMITS, false), line -> {});
             if (small != null) {
                 assertThat(small.violation()).isNotNull();
                 assertThat(small.steps())

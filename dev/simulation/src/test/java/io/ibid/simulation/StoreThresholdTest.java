@@ -121,7 +121,7 @@ class StoreThresholdTest {
     void forbidden_documents_are_evicted_in_steps() {
         for (int seed = 0; seed < 4; seed++) {
             Tuning tuning = Tuning.production().with(StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS, 1 + seed % 2);
-            RunPlan plan = Bias.plan(seed, 0, Rule.NOREVOKE.ablation(), Ablation.NONE);
+            RunPlan plan = Bias.plan(seed, 0, Rule.KEEP_AFTER_RIGHT_ENDS.ablation(), Ablation.NONE);
             assertThat(SimulationRun.run(plan.with(tuning.recordingTo(COVERAGE)))
                             .violation())
                     .isNull();

@@ -88,7 +88,7 @@ class TeamRunTest {
 
     @Test
     void a_version_that_follows_a_removal_is_caught() {
-        assertThat(run(2, Ablation.UNGATEDSEND).violation()).hasMessageStartingWith("M1");
+        assertThat(run(2, Ablation.SEND_WITH_STALE_SETS).violation()).hasMessageStartingWith("M1");
     }
 
     @Test
@@ -108,8 +108,8 @@ class TeamRunTest {
 
     @ParameterizedTest
     @CsvSource({
-        "UNGATEDWRITE, M2",
-        "NOREVOKE, M4",
+        "WRITE_WITH_STALE_SETS, M2",
+        "KEEP_AFTER_RIGHT_ENDS, M4",
         "KEEP_SELF_GRANTS, M5",
         "WRITE_LOGGED_OUT, M5",
         "CREDENTIAL_ONLY, M6"

@@ -15,19 +15,19 @@ public final class Histories {
     /** For each merge rule, the action that most often makes the rule matter. */
     private static final Map<Ablation, History.Action> FAVOURITES =
             Collections.unmodifiableMap(new EnumMap<>(Map.ofEntries(
-                    Map.entry(Ablation.LWWDROP, History.Action.TRANSACTION),
-                    Map.entry(Ablation.NOFLOOR, History.Action.SEND),
-                    Map.entry(Ablation.NOREAP, History.Action.REAP),
-                    Map.entry(Ablation.AMNESIA, History.Action.EVICT),
-                    Map.entry(Ablation.NOZERO, History.Action.TRANSACTION),
-                    Map.entry(Ablation.NOMEM, History.Action.TRANSACTION),
-                    Map.entry(Ablation.EXISTUPD, History.Action.INITIAL),
-                    Map.entry(Ablation.HIDEINSERT, History.Action.EVICT),
-                    Map.entry(Ablation.INITDOT, History.Action.INITIAL),
-                    Map.entry(Ablation.INITUNDEL, History.Action.INITIAL),
-                    Map.entry(Ablation.INITZERO, History.Action.INITIAL),
-                    Map.entry(Ablation.ONETYPE, History.Action.TRANSACTION),
-                    Map.entry(Ablation.ARRIVAL, History.Action.TRANSACTION))));
+                    Map.entry(Ablation.DROP_LOSING_SIBLINGS, History.Action.TRANSACTION),
+                    Map.entry(Ablation.SKIP_FLOOR_CHECK, History.Action.SEND),
+                    Map.entry(Ablation.PURGE_WITHOUT_RECORD, History.Action.REAP),
+                    Map.entry(Ablation.KEEP_ACTOR_AFTER_EVICT, History.Action.EVICT),
+                    Map.entry(Ablation.INCREMENT_OPENS_EPOCH, History.Action.TRANSACTION),
+                    Map.entry(Ablation.REMOVAL_FORGETS_EPOCH, History.Action.TRANSACTION),
+                    Map.entry(Ablation.UPDATE_WRITES_EXIST, History.Action.INITIAL),
+                    Map.entry(Ablation.INSERT_KEEPS_HIDDEN_CELLS, History.Action.EVICT),
+                    Map.entry(Ablation.INITIAL_TAKES_FRESH_DOT, History.Action.INITIAL),
+                    Map.entry(Ablation.INITIAL_OVER_TOMBSTONE, History.Action.INITIAL),
+                    Map.entry(Ablation.INITIAL_ZERO_OPENS_EPOCH, History.Action.INITIAL),
+                    Map.entry(Ablation.ONE_SLOT_FOR_ALL_TYPES, History.Action.TRANSACTION),
+                    Map.entry(Ablation.SHOW_LAST_ARRIVED_TYPE, History.Action.TRANSACTION))));
 
     private Histories() {}
 

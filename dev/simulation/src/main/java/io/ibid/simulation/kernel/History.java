@@ -86,12 +86,12 @@ final class History {
     }
 
     /**
-     * Encodes and decodes a delta, and checks that it is unchanged. With ONETYPE, one slot holds all types, which has
+     * Encodes and decodes a delta, and checks that it is unchanged. With ONE_SLOT_FOR_ALL_TYPES, one slot holds all types, which has
      * no encoding.
      */
     Delta throughCodec(Delta delta) {
         deltas.add(delta);
-        if (Ablation.ONETYPE.isOn()) {
+        if (Ablation.ONE_SLOT_FOR_ALL_TYPES.isOn()) {
             return delta;
         }
         byte[] bytes = DeltaCodec.encode(delta);

@@ -52,15 +52,15 @@ final class InjectedFaults implements Interceptor {
         this.writer = writer;
     }
 
-    /** Applies NOPERM and NOWRITE, with which remote peers may read, or write, every document. */
+    /** Applies IGNORE_READ_RIGHTS and IGNORE_WRITE_RIGHTS, with which remote peers may read, or write, every document. */
     static Permissions weaken(Permissions permissions) {
-        if (!Ablation.NOPERM.isOn() && !Ablation.NOWRITE.isOn()) {
+        if (!Ablation.IGNORE_READ_RIGHTS.isOn() && !Ablation.IGNORE_WRITE_RIGHTS.isOn()) {
             return permissions;
         }
         Value.Struct all = Permissions.ALL.toValue();
         return Permissions.parse(Value.Struct.builder()
-                .put("read", (Ablation.NOPERM.isOn() ? all : permissions.toValue()).get("read"))
-                .put("write", (Ablation.NOWRITE.isOn() ? all : permissions.toValue()).get("write"))
+                .put("read", (Ablation.IGNORE_READ_RIGHTS.isOn() ? all : permissions.toValue()).get("read"))
+                .put("write", (Ablation.IGNORE_WRITE_RIGHTS.isOn() ? all : permissions.toValue()).get("write"))
                 .build());
     }
 
@@ -75,15 +75,15 @@ final class InjectedFaults implements Interceptor {
             return message;
         }
         StoreId sender = senders.get(session);
-        if (Ablation.PROGRESSIVE.isOn()) {
+        if (Ablation.SHOW_CHUNKS_BEFORE_CUT.isOn()) {
             commitAtOnce(sender, chunk);
         }
-        if (Ablation.SPLITLANE.isOn() && chunk.lane() > 0) {
+        if (Ablation.BACKFILL_BEFORE_LIVE_LANE.isOn() && chunk.lane() > 0) {
             chunk.entries()
                     .forEach(entry -> backfilled.add(
                             new Version(sender, entry.key(), entry.delta().vv())));
         }
-        return Ablation.LAZYLOST.isOn() ? withoutDigests(chunk) : chunk;
+        return Ablation.DIGEST_COUNTS_AS_CHANGE.isOn() ? withoutDigests(chunk) : chunk;
     }
 
     private void commitAtOnce(StoreId sender, Message.Chunk chunk) {
@@ -111,9 +111,10 @@ final class InjectedFaults implements Interceptor {
     @Override
     public @Nullable Message outbound(SessionContext session, Message message) {
         return switch (message) {
-            case Message.Forget forget when Ablation.NOFORGET.isOn() -> null;
-            case Message.Resume resume when Ablation.NOFORGET.isOn() -> with(resume, List.of(), resume.backfills());
-            case Message.Resume resume when Ablation.NEEDLOST.isOn() -> withoutNeeded(resume);
+            case Message.Forget forget when Ablation.UNREPORTED_EVICTIONS.isOn() -> null;
+            case Message.Resume resume
+            when Ablation.UNREPORTED_EVICTIONS.isOn() -> with(resume, List.of(), resume.backfills());
+            case Message.Resume resume when Ablation.RESUME_DROPS_NEEDED.isOn() -> withoutNeeded(resume);
             default -> message;
         };
     }
@@ -143,13 +144,13 @@ final class InjectedFaults implements Interceptor {
 
     @Override
     public Writer wrap(Writer real) {
-        if (Ablation.EARLYACK.isOn()) {
+        if (Ablation.ACK_BEFORE_FSYNC.isOn()) {
             return this::reportBeforeFsync;
-        } else if (Ablation.TOKENAHEAD.isOn()) {
+        } else if (Ablation.RESUME_TOKEN_BEFORE_DATA.isOn()) {
             return inTwoCommits((head, unit) -> head.sidePutsOnly(unit.sidePuts()));
-        } else if (Ablation.HALFUNIT.isOn()) {
+        } else if (Ablation.UNIT_IN_TWO_COMMITS.isOn()) {
             return inTwoCommits((head, unit) -> head.unit(part(unit, (position, entry) -> position % 2 == 1)));
-        } else if (Ablation.SPLITLANE.isOn()) {
+        } else if (Ablation.BACKFILL_BEFORE_LIVE_LANE.isOn()) {
             return inTwoCommits((head, unit) ->
                     head.unit(part(unit, (position, entry) -> wasBackfilled(unit.sender(), entry))));
         }

@@ -641,11 +641,11 @@ public final class SimulatedPeer {
         }
 
         /**
-         * Sets the sync scopes. With NOSCOPE the database never learns of them, while the oracles still expect them to
+         * Sets the sync scopes. With IGNORE_SCOPES the database never learns of them, while the oracles still expect them to
          * hold.
          */
         public void restrictTo(SyncScopes scopes) {
-            if (!Ablation.NOSCOPE.isOn()) {
+            if (!Ablation.IGNORE_SCOPES.isOn()) {
                 database.sync().restrictTo(scopes);
             }
         }

@@ -19,13 +19,13 @@ import java.util.TreeSet;
  */
 final class BackfillScenarios {
     static final Set<Ablation> RULES = Collections.unmodifiableSet(EnumSet.of(
-            Ablation.TAGCUT,
-            Ablation.NEEDLOST,
-            Ablation.NOBASELINE,
-            Ablation.SPLITBACKFILL,
-            Ablation.PROGLANE,
-            Ablation.PROGMULTI,
-            Ablation.DIRTYCUT));
+            Ablation.RESUME_AFTER_FILTER_CHANGE,
+            Ablation.RESUME_DROPS_NEEDED,
+            Ablation.RESUME_IN_COMMIT_ORDER,
+            Ablation.CUT_BEFORE_CATCH_UP,
+            Ablation.EARLY_ROWS_BEFORE_LIVE_LANE,
+            Ablation.EARLY_ROWS_FROM_EVERY_SENDER,
+            Ablation.RELAY_DURING_EARLY_ROWS));
 
     private static final String OTHER = "b";
     private static final SimulatedQuery ALL = SimulatedQuery.whole(ScenarioDriver.COLLECTION);
@@ -41,10 +41,10 @@ final class BackfillScenarios {
         SortedSet<SimulatedQuery> one = new TreeSet<>(List.of(ALL));
         SortedSet<SimulatedQuery> some = new TreeSet<>(List.of(SOME, ALL_OTHERS));
         return switch (rule) {
-            case TAGCUT, NOBASELINE -> pair(both);
-            case NEEDLOST -> pair(some);
-            case PROGLANE, SPLITBACKFILL -> pair(one);
-            case PROGMULTI ->
+            case RESUME_AFTER_FILTER_CHANGE, RESUME_IN_COMMIT_ORDER -> pair(both);
+            case RESUME_DROPS_NEEDED -> pair(some);
+            case EARLY_ROWS_BEFORE_LIVE_LANE, CUT_BEFORE_CATCH_UP -> pair(one);
+            case EARLY_ROWS_FROM_EVERY_SENDER ->
                 new Population(
                         Topology.FULL_MESH,
                         List.of(0, 0, 0),
@@ -52,7 +52,7 @@ final class BackfillScenarios {
                         List.of(true, false, true),
                         List.of(both, one, both),
                         false);
-            case DIRTYCUT ->
+            case RELAY_DURING_EARLY_ROWS ->
                 new Population(
                         Topology.CHAIN,
                         List.of(0, 0, 1),

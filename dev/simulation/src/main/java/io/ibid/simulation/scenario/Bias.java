@@ -54,33 +54,33 @@ public final class Bias {
 
     private void favour(Ablation rule) {
         switch (rule) {
-            case NODEPART, NOHELD -> {
+            case SKIP_DEPARTURES, SKIP_HELD_INQUIRY -> {
                 shape = random.nextBoolean() ? Topology.STAR : Topology.TREE;
                 spread = Spread.SHRINKING;
                 evictPercent = 0;
                 deletePercent = 0;
             }
-            case NOTAG, NOSCOPE, REPAIR_OUT_OF_SCOPE -> scopesPerSecond = random.nextDouble(0.5, 3);
-            case SPLITLANE -> {
+            case IGNORE_WIDER_FILTER, IGNORE_SCOPES, REPAIR_OUT_OF_SCOPE -> scopesPerSecond = random.nextDouble(0.5, 3);
+            case BACKFILL_BEFORE_LIVE_LANE -> {
                 subscriptionChangesPerSecond = random.nextDouble(2, 6);
                 evictPercent = 0;
             }
-            case NOLEASE -> {
+            case IGNORE_CLOCK_LEASE -> {
                 faultsPerSecond = random.nextDouble(4, 8);
                 powerCutPercent = 0;
             }
-            case SAMEACK -> {
+            case ACK_NO_OP_BEFORE_FSYNC -> {
                 shape = Topology.FULL_MESH;
                 hasSlowDisks = true;
                 powerCutPercent = 100;
                 faultsPerSecond = random.nextDouble(3, 6);
                 evictPercent = 0;
             }
-            case OBSEARLY -> {
+            case OBSERVE_BEFORE_FSYNC -> {
                 watchPercent = 100;
                 hasSlowDisks = true;
             }
-            case NOCREDIT -> {
+            case IGNORE_CREDIT -> {
                 hasLittleCredit = true;
                 textCharactersMax = 60_000;
             }

@@ -37,45 +37,45 @@ public final class Scenarios {
         return switch (rule) {
             case SKIP_REPAIRS -> driver -> zombie(driver, false);
             case DROP_QUEUED_REPAIRS -> driver -> zombie(driver, true);
-            case OLDTOKEN -> Scenarios::longAbsence;
-            case NOANCHOR -> driver -> deletionWithoutServer(driver, false);
-            case ANCHORACK -> driver -> deletionWithoutServer(driver, true);
+            case KEEP_EXPIRED_RESUME_TOKENS -> Scenarios::longAbsence;
+            case PURGE_BEFORE_DELIVERY -> driver -> deletionWithoutServer(driver, false);
+            case WITHHELD_COUNTS_AS_DELIVERED -> driver -> deletionWithoutServer(driver, true);
             case NO_CUSTODY -> Scenarios::onlyCopyEvicted;
-            case NOTAG -> Scenarios::closedForAWhile;
-            case RECONCOUNT -> Scenarios::equalCounts;
-            case NOCHAIN -> driver -> restored(driver, "y");
-            case ONEACTOR -> driver -> restored(driver, "x");
-            case NOPERM -> driver -> locked(driver, 1, 2);
-            case NOWRITE -> driver -> locked(driver, 2, 1);
-            case NOREVOKE -> Scenarios::readRightWithdrawn;
-            case SAMEACK -> Scenarios::duplicateBeforeFsync;
-            case LAZYLOST -> Scenarios::digestOnly;
-            case TAGCUT -> BackfillScenarios::closedWhileBroken;
-            case NEEDLOST -> BackfillScenarios::brokenAfterNeed;
-            case NOBASELINE -> BackfillScenarios::brokenInIdOrder;
-            case SPLITBACKFILL -> BackfillScenarios::besideManyChanges;
-            case PROGLANE -> BackfillScenarios::aheadOfTheLiveLane;
-            case PROGMULTI -> BackfillScenarios::besideAnotherSender;
-            case DIRTYCUT -> BackfillScenarios::passedOnEarly;
-            case NOLIMIT -> HostilePeer::endlessDocument;
-            case BADDOT -> HostilePeer::unknownEvent;
-            case APPLYCLOCK -> Replicas::follow;
+            case IGNORE_WIDER_FILTER -> Scenarios::closedForAWhile;
+            case RECONCILE_BY_COUNT -> Scenarios::equalCounts;
+            case SKIP_COMMIT_CHAIN_CHECK -> driver -> restored(driver, "y");
+            case ONE_ACTOR_PER_STORE -> driver -> restored(driver, "x");
+            case IGNORE_READ_RIGHTS -> driver -> locked(driver, 1, 2);
+            case IGNORE_WRITE_RIGHTS -> driver -> locked(driver, 2, 1);
+            case KEEP_AFTER_RIGHT_ENDS -> Scenarios::readRightWithdrawn;
+            case ACK_NO_OP_BEFORE_FSYNC -> Scenarios::duplicateBeforeFsync;
+            case DIGEST_COUNTS_AS_CHANGE -> Scenarios::digestOnly;
+            case RESUME_AFTER_FILTER_CHANGE -> BackfillScenarios::closedWhileBroken;
+            case RESUME_DROPS_NEEDED -> BackfillScenarios::brokenAfterNeed;
+            case RESUME_IN_COMMIT_ORDER -> BackfillScenarios::brokenInIdOrder;
+            case CUT_BEFORE_CATCH_UP -> BackfillScenarios::besideManyChanges;
+            case EARLY_ROWS_BEFORE_LIVE_LANE -> BackfillScenarios::aheadOfTheLiveLane;
+            case EARLY_ROWS_FROM_EVERY_SENDER -> BackfillScenarios::besideAnotherSender;
+            case RELAY_DURING_EARLY_ROWS -> BackfillScenarios::passedOnEarly;
+            case CHECK_SIZE_AFTER_ARRIVAL -> HostilePeer::endlessDocument;
+            case ACCEPT_UNCOVERED_CELLS -> HostilePeer::unknownEvent;
+            case READ_CLOCK_WHEN_APPLYING -> Replicas::follow;
             default -> null;
         };
     }
 
     /** Returns the peers of this rule's scenario. */
     static Population population(Ablation rule) {
-        if (rule == Ablation.SAMEACK) {
+        if (rule == Ablation.ACK_NO_OP_BEFORE_FSYNC) {
             return serverAndTwoDevices();
         }
         if (BackfillScenarios.RULES.contains(rule)) {
             return BackfillScenarios.population(rule);
         }
-        if (rule == Ablation.LAZYLOST) {
+        if (rule == Ablation.DIGEST_COUNTS_AS_CHANGE) {
             return triangleAndLeaf();
         }
-        boolean hasServer = rule != Ablation.OLDTOKEN && rule != Ablation.RECONCOUNT;
+        boolean hasServer = rule != Ablation.KEEP_EXPIRED_RESUME_TOKENS && rule != Ablation.RECONCILE_BY_COUNT;
         SortedSet<SimulatedQuery> all = new TreeSet<>(List.of(SimulatedQuery.whole(ScenarioDriver.COLLECTION)));
         return new Population(
                 Topology.CHAIN,
@@ -172,12 +172,15 @@ public final class Scenarios {
     public static RunPlan plan(long seed, Ablation ablation, Ablation rule, Scenario scenario) {
         RunPlan plan = plan(seed, ablation, population(rule), scenario);
         return switch (rule) {
-            case SAMEACK -> plan.with(plan.machine().withSlowDisks());
-            case TAGCUT, NOBASELINE -> plan.with(plan.machine().slow(200_000));
-            case SPLITBACKFILL -> plan.with(plan.machine().inPieces().distant());
-            case PROGLANE -> plan.with(plan.machine().slow(300_000).showing().distant());
-            case PROGMULTI, DIRTYCUT -> plan.with(plan.machine().slow(100_000).showing());
-            case NOLIMIT, BADDOT ->
+            case ACK_NO_OP_BEFORE_FSYNC -> plan.with(plan.machine().withSlowDisks());
+            case RESUME_AFTER_FILTER_CHANGE, RESUME_IN_COMMIT_ORDER ->
+                plan.with(plan.machine().slow(200_000));
+            case CUT_BEFORE_CATCH_UP -> plan.with(plan.machine().inPieces().distant());
+            case EARLY_ROWS_BEFORE_LIVE_LANE ->
+                plan.with(plan.machine().slow(300_000).showing().distant());
+            case EARLY_ROWS_FROM_EVERY_SENDER, RELAY_DURING_EARLY_ROWS ->
+                plan.with(plan.machine().slow(100_000).showing());
+            case CHECK_SIZE_AFTER_ARRIVAL, ACCEPT_UNCOVERED_CELLS ->
                 plan.with(Machine.quick(8 << 20, 1 << 20, 256 << 20)).without(HostilePeer.NUMBER);
             default -> plan;
         };

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /** The smallest known history for each rule in which the oracle fails if the rule is removed. */
 @SuppressWarnings("ImmutableEnumChecker") // the scripts have no state
 enum PinnedHistory {
-    A_DELETE_THAT_HAS_SEEN_ONLY_THE_WINNER_MEETS_THE_LOSER(Ablation.LWWDROP, history -> {
+    A_DELETE_THAT_HAS_SEEN_ONLY_THE_WINNER_MEETS_THE_LOSER(Ablation.DROP_LOSING_SIBLINGS, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         Replica c = history.replica(2);
@@ -34,7 +34,7 @@ enum PinnedHistory {
         b.pull(a);
     }),
 
-    A_DELTA_FOR_ANOTHER_RECEIVER_ARRIVES_WHERE_ITS_BASE_IS_MISSING(Ablation.NOFLOOR, history -> {
+    A_DELTA_FOR_ANOTHER_RECEIVER_ARRIVES_WHERE_ITS_BASE_IS_MISSING(Ablation.SKIP_FLOOR_CHECK, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         a.run(insert(set("x", 1), set("y", 1)));
@@ -44,7 +44,7 @@ enum PinnedHistory {
         b.pull(a);
     }),
 
-    A_REMOVAL_IS_FORGOTTEN_BEFORE_EVERYBODY_HEARD_OF_IT(Ablation.NOREAP, history -> {
+    A_REMOVAL_IS_FORGOTTEN_BEFORE_EVERYBODY_HEARD_OF_IT(Ablation.PURGE_WITHOUT_RECORD, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         shared(history, set("x", 1), set("y", 1));
@@ -53,7 +53,7 @@ enum PinnedHistory {
         b.pull(a);
     }),
 
-    AN_ACTOR_WRITES_A_DOCUMENT_OF_WHICH_IT_HAS_FORGOTTEN_EVENTS(Ablation.AMNESIA, history -> {
+    AN_ACTOR_WRITES_A_DOCUMENT_OF_WHICH_IT_HAS_FORGOTTEN_EVENTS(Ablation.KEEP_ACTOR_AFTER_EVICT, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         // A merge would restore a forgotten register, but cannot distinguish two shares of a counter.
@@ -65,7 +65,7 @@ enum PinnedHistory {
         a.pull(b);
     }),
 
-    TWO_OFFLINE_PEERS_COUNT_FOR_THE_FIRST_TIME(Ablation.NOZERO, history -> {
+    TWO_OFFLINE_PEERS_COUNT_FOR_THE_FIRST_TIME(Ablation.INCREMENT_OPENS_EPOCH, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         shared(history, set("x", 1));
@@ -74,7 +74,7 @@ enum PinnedHistory {
         a.pull(b);
     }),
 
-    COUNTING_GOES_ON_AFTER_A_RESTARTED_COUNTER_WAS_REMOVED(Ablation.NOMEM, history -> {
+    COUNTING_GOES_ON_AFTER_A_RESTARTED_COUNTER_WAS_REMOVED(Ablation.REMOVAL_FORGETS_EPOCH, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         shared(history, set("x", 1), restart("n", 3));
@@ -84,7 +84,7 @@ enum PinnedHistory {
         a.pull(b);
     }),
 
-    AN_UPDATE_MEETS_A_DELETE(Ablation.EXISTUPD, history -> {
+    AN_UPDATE_MEETS_A_DELETE(Ablation.UPDATE_WRITES_EXIST, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         shared(history, set("x", 1), set("y", 1));
@@ -93,7 +93,7 @@ enum PinnedHistory {
         a.pull(b);
     }),
 
-    AN_INSERT_OVER_A_HUSK_THAT_IS_HIDDEN_HERE(Ablation.HIDEINSERT, history -> {
+    AN_INSERT_OVER_A_HUSK_THAT_IS_HIDDEN_HERE(Ablation.INSERT_KEEPS_HIDDEN_CELLS, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         a.hidesHusks = true;
@@ -104,7 +104,7 @@ enum PinnedHistory {
         a.run(insert(set("k", 4)));
     }),
 
-    EQUAL_SEEDS_ON_TWO_PEERS_ARE_ONE_EVENT(Ablation.INITDOT, history -> {
+    EQUAL_SEEDS_ON_TWO_PEERS_ARE_ONE_EVENT(Ablation.INITIAL_TAKES_FRESH_DOT, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         a.initial(0);
@@ -114,7 +114,7 @@ enum PinnedHistory {
         b.pull(a);
     }),
 
-    A_DELETED_SEED_STAYS_DELETED_AT_THE_NEXT_START(Ablation.INITUNDEL, history -> {
+    A_DELETED_SEED_STAYS_DELETED_AT_THE_NEXT_START(Ablation.INITIAL_OVER_TOMBSTONE, history -> {
         Replica a = history.replica(0);
         a.initial(0);
         a.run(delete());
@@ -122,7 +122,7 @@ enum PinnedHistory {
         a.initial(1);
     }),
 
-    SEEDS_OF_TWO_VERSIONS_HAVE_THE_SAME_COUNTER(Ablation.INITZERO, history -> {
+    SEEDS_OF_TWO_VERSIONS_HAVE_THE_SAME_COUNTER(Ablation.INITIAL_ZERO_OPENS_EPOCH, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         a.initial(0);
@@ -132,13 +132,13 @@ enum PinnedHistory {
         a.pull(b);
     }),
 
-    COUNTING_UNDER_THE_NAME_OF_A_REGISTER(Ablation.ONETYPE, history -> {
+    COUNTING_UNDER_THE_NAME_OF_A_REGISTER(Ablation.ONE_SLOT_FOR_ALL_TYPES, history -> {
         Replica a = history.replica(0);
         a.run(insert(set("n", 10)));
         a.run(update(increment("n", 1)));
     }),
 
-    THE_EARLIER_OF_TWO_TYPES_ARRIVES_LATER(Ablation.ARRIVAL, history -> {
+    THE_EARLIER_OF_TWO_TYPES_ARRIVES_LATER(Ablation.SHOW_LAST_ARRIVED_TYPE, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         Replica c = history.replica(2);

@@ -91,7 +91,7 @@ public record Author(Actor name) {
 
     /** Returns this author's actor in one opening of its store. */
     public Actor actor(int opening) {
-        return Ablation.ONEACTOR.isOn()
+        return Ablation.ONE_ACTOR_PER_STORE.isOn()
                 ? name
                 : new Actor(name.high(), name.low() & ~OPENING_BITS | opening & OPENING_BITS);
     }
@@ -171,7 +171,7 @@ public record Author(Actor name) {
      * @param discardedHlc the {@link #lastEvent} of the discarded version; 0 for none
      */
     public boolean needsSuccessor(VersionVector document, long discardedHlc) {
-        return !hasEvent(document, discardedHlc) && !Ablation.AMNESIA.isOn();
+        return !hasEvent(document, discardedHlc) && !Ablation.KEEP_ACTOR_AFTER_EVICT.isOn();
     }
 
     /** A version vector is sorted, so the actors of one author are adjacent. */

@@ -293,7 +293,7 @@ public final class Document {
                 break;
             }
             kept[tombs.get(reaped)] = false;
-            for (int i = 0; i < slot.size() && !Ablation.NOREAP.isOn(); i++) {
+            for (int i = 0; i < slot.size() && !Ablation.PURGE_WITHOUT_RECORD.isOn(); i++) {
                 reap = reap.with(slot.dot(i));
                 // Uses the removal's own commit, because peers that have synced up to it need no new delta.
                 reapCommit = Math.max(reapCommit, arrivedAt(slot.dot(i)));
@@ -337,7 +337,7 @@ public final class Document {
 
     /** Whether this document has all events of the delta's floor. */
     public boolean applicable(Delta delta) {
-        return Ablation.NOFLOOR.isOn() || delta.floor().isAtMost(vv);
+        return Ablation.SKIP_FLOOR_CHECK.isOn() || delta.floor().isAtMost(vv);
     }
 
     /**

@@ -102,7 +102,7 @@ public final class Edit implements FieldWriter {
      * not reappear, so the cells of a hidden husk are removed first.
      */
     public void insert(boolean hideHusks) {
-        if (!document.visible(hideHusks) && document.hasLiveCells() && !Ablation.HIDEINSERT.isOn()) {
+        if (!document.visible(hideHusks) && document.hasLiveCells() && !Ablation.INSERT_KEEPS_HIDDEN_CELLS.isOn()) {
             removeAll();
         }
         exist();
@@ -147,7 +147,7 @@ public final class Edit implements FieldWriter {
      */
     public boolean update(boolean hideHusks) {
         boolean visible = document.visible(hideHusks);
-        if (visible && Ablation.EXISTUPD.isOn()) {
+        if (visible && Ablation.UPDATE_WRITES_EXIST.isOn()) {
             exist();
         }
         return visible;
@@ -177,7 +177,7 @@ public final class Edit implements FieldWriter {
     public boolean initial(String collection, DocumentId id, InitialContent content) {
         return initial(
                 content,
-                Ablation.INITDOT.isOn()
+                Ablation.INITIAL_TAKES_FRESH_DOT.isOn()
                         ? dot
                         : new Dot(INITIAL_HLC, Actor.initial(collection, id, content.canonicalBytes())));
     }
@@ -188,7 +188,7 @@ public final class Edit implements FieldWriter {
     }
 
     private boolean initial(InitialContent content, Dot start) {
-        boolean undelete = Ablation.INITUNDEL.isOn() && !document.visible(false);
+        boolean undelete = Ablation.INITIAL_OVER_TOMBSTONE.isOn() && !document.visible(false);
         if (!document.isBlank() && !undelete) {
             return false;
         }
@@ -204,7 +204,7 @@ public final class Edit implements FieldWriter {
      * RESTART.
      */
     private Cell initial(Cell cell, Dot start) {
-        return cell instanceof Cell.Counter counter && (counter.base() != 0 || Ablation.INITZERO.isOn())
+        return cell instanceof Cell.Counter counter && (counter.base() != 0 || Ablation.INITIAL_ZERO_OPENS_EPOCH.isOn())
                 ? new Cell.Counter(start, counter.base(), 0)
                 : cell;
     }
@@ -350,7 +350,7 @@ public final class Edit implements FieldWriter {
         SlotKey key = slotKey(path, FieldType.COUNTER);
         Slot slot = document.slots.get(key);
         Dot epoch = Variants.currentEpoch(slot, document.epoch(path));
-        if (Ablation.NOZERO.isOn() && Variants.newestEpoch(slot) == null) {
+        if (Ablation.INCREMENT_OPENS_EPOCH.isOn() && Variants.newestEpoch(slot) == null) {
             epoch = dot;
         }
         addToShare(key, epoch, amount);
@@ -464,7 +464,7 @@ public final class Edit implements FieldWriter {
                 continue;
             }
             Dot epoch = Variants.newestEpoch(slot);
-            if (epoch != null && !Ablation.NOMEM.isOn()) {
+            if (epoch != null && !Ablation.REMOVAL_FORGETS_EPOCH.isOn()) {
                 // Otherwise a later increment could not be distinguished from one that a RESTART has discarded.
                 document.remember(slots.key(first + i).path(), epoch);
             }
@@ -548,7 +548,7 @@ public final class Edit implements FieldWriter {
 
     private SlotKey slotKey(Path path, @Nullable FieldType type) {
         checkDepth(path);
-        return new SlotKey(path, Ablation.ONETYPE.isOn() ? FieldType.REGISTER : type);
+        return new SlotKey(path, Ablation.ONE_SLOT_FOR_ALL_TYPES.isOn() ? FieldType.REGISTER : type);
     }
 
     private static void checkDepth(Path path) {

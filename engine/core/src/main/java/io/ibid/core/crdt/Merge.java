@@ -93,7 +93,7 @@ final class Merge {
             }
         }
         Slot slot = joined.build();
-        return slot != null && Ablation.LWWDROP.isOn() ? lastWriterOnly(slot) : slot;
+        return slot != null && Ablation.DROP_LOSING_SIBLINGS.isOn() ? lastWriterOnly(slot) : slot;
     }
 
     /** Returns the cells that the other side has not removed. */

@@ -24,7 +24,7 @@ final class Variants {
     private Variants(Document document) {
         this.document = document;
         this.slots = document.slots;
-        Comparator<Dot> order = Ablation.ARRIVAL.isOn()
+        Comparator<Dot> order = Ablation.SHOW_LAST_ARRIVED_TYPE.isOn()
                 ? Comparator.comparingLong(document::arrivedAt).thenComparing(Comparator.<Dot>naturalOrder())
                 : Comparator.naturalOrder();
         this.byLastWritten = Comparator.comparing(Node::dot, order)

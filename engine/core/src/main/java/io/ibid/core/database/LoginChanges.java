@@ -126,7 +126,7 @@ final class LoginChanges {
         this.cleanup = new LossCleanup(database, env.timers(), trimming);
         this.deliveries = database.sync().deliveries();
         this.isServer = config.sync().isServer();
-        this.evictsForbidden = !Ablation.NOREVOKE.isOn();
+        this.evictsForbidden = !Ablation.KEEP_AFTER_RIGHT_ENDS.isOn();
         database.writer().whenRecovered(this::retryNow);
         database.writer().whenRecovered(deliveries::saveScopesIfDue);
         deliveries.whenCollectionBecomesLocal(this::showLocalCollections);

@@ -1,7 +1,7 @@
 package io.ibid.core.database;
 
-import static io.ibid.core.threshold.Ablation.EARLYSEND;
-import static io.ibid.core.threshold.Ablation.OBSEARLY;
+import static io.ibid.core.threshold.Ablation.OBSERVE_BEFORE_FSYNC;
+import static io.ibid.core.threshold.Ablation.SEND_BEFORE_FSYNC;
 
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Store;
@@ -10,18 +10,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A deliberately faulty publisher, which only the simulator switches on: observers (OBSEARLY) or sessions (EARLYSEND)
+ * A deliberately faulty publisher, which only the simulator switches on: observers (OBSERVE_BEFORE_FSYNC) or sessions (SEND_BEFORE_FSYNC)
  * see each commit before its fsync. It lives in the core because no wrapper around the environment sees a commit before
  * it is published.
  */
 final class PrematurePublisher extends CommitPublisher {
     private final Consumer<Commit> earlyObservers;
     private final @Nullable Consumer<Commit> earlySessions;
-    /** With EARLYSEND, the state after the newest written commit. */
+    /** With SEND_BEFORE_FSYNC, the state after the newest written commit. */
     private @Nullable Published head;
 
     static boolean isEnabled() {
-        return OBSEARLY.isOn() || EARLYSEND.isOn();
+        return OBSERVE_BEFORE_FSYNC.isOn() || SEND_BEFORE_FSYNC.isOn();
     }
 
     PrematurePublisher(
@@ -34,10 +34,10 @@ final class PrematurePublisher extends CommitPublisher {
                 store,
                 taskRecovery,
                 sets,
-                OBSEARLY.isOn() ? commit -> {} : observers,
-                EARLYSEND.isOn() ? commit -> {} : sessions);
-        this.earlyObservers = OBSEARLY.isOn() ? observers : commit -> {};
-        this.earlySessions = EARLYSEND.isOn() ? sessions : null;
+                OBSERVE_BEFORE_FSYNC.isOn() ? commit -> {} : observers,
+                SEND_BEFORE_FSYNC.isOn() ? commit -> {} : sessions);
+        this.earlyObservers = OBSERVE_BEFORE_FSYNC.isOn() ? observers : commit -> {};
+        this.earlySessions = SEND_BEFORE_FSYNC.isOn() ? sessions : null;
     }
 
     @Override

@@ -387,7 +387,7 @@ public final class WritePath implements Writer {
         switch (outcome) {
             case Outcome.Committed(Commit commit) -> pipeline.written(commit, done);
             case Outcome.NoCommit(long headCommit, boolean wroteBatch) -> {
-                if (Ablation.SAMEACK.isOn()) {
+                if (Ablation.ACK_NO_OP_BEFORE_FSYNC.isOn()) {
                     done.accept(new Decided.NothingToDo(headCommit));
                 } else {
                     pipeline.after(headCommit, wroteBatch, done);

@@ -265,7 +265,7 @@ public final class SetWatcher {
     private void scheduleTurn() {
         if (!isTurnScheduled && (backlog != null || !awaitingLoop.isEmpty())) {
             // A short update precedes the sessions' own tasks, which would hide a missing gate.
-            timers.after(Ablation.UNGATEDSEND.isOn() ? 50 : 0, this::runTurn);
+            timers.after(Ablation.SEND_WITH_STALE_SETS.isOn() ? 50 : 0, this::runTurn);
             isTurnScheduled = true;
         }
     }

@@ -162,7 +162,8 @@ public final class Replication {
         isCutOff = false;
         try {
             LogRecord record = bytes == null ? null : LogRecord.decode(bytes);
-            boolean isIgnored = record instanceof LogRecord.Claim && liveTerm() != null && Ablation.NOFENCE.isOn();
+            boolean isIgnored =
+                    record instanceof LogRecord.Claim && liveTerm() != null && Ablation.IGNORE_DEPOSING_CLAIM.isOn();
             replay.read(offset, isIgnored ? null : record);
         } catch (MalformedException e) {
             throw new IbidException(

@@ -339,7 +339,7 @@ public final class Store implements AutoCloseable {
 
     /** Writes the change up to its commit point. Has no effect if it throws. */
     private Applied apply(Change decided, Image before, long commitId, ChangeWrite output) {
-        boolean isDatedAnew = Ablation.APPLYCLOCK.isOn();
+        boolean isDatedAnew = Ablation.READ_CLOCK_WHEN_APPLYING.isOn();
         Change change = isDatedAnew ? decided.at(HybridClock.at(wall.wallMs())) : decided;
         try (output) {
             if (!hasNewMarker) {

@@ -164,7 +164,7 @@ class EvictionTest {
     @Test
     void evicting_and_writing_again_loses_data_only_under_the_old_actor() {
         assertThat(twoLives()).hasSize(2).containsOnly("{\"_id\":\"x\",\"a\":1,\"b\":1,\"n\":11}");
-        try (Tuning.Scope broken = Ablation.AMNESIA.install()) {
+        try (Tuning.Scope broken = Ablation.KEEP_ACTOR_AFTER_EVICT.install()) {
             assertThat(twoLives()).allMatch(document -> document.contains("\"n\":10"));
         }
     }

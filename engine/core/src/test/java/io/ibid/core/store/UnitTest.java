@@ -139,7 +139,7 @@ class UnitTest {
 
     @Test
     void without_floors_a_partial_document_would_be_taken() {
-        try (Tuning.Scope broken = Ablation.NOFLOOR.install();
+        try (Tuning.Scope broken = Ablation.SKIP_FLOOR_CHECK.install();
                 TestStore careless = new TestStore(3)) {
             sender.upsert("{\"_id\":\"a\",\"v\":1,\"w\":1}");
             sender.update("a", set("v", "2"));

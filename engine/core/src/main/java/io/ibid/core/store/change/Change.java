@@ -31,7 +31,7 @@ public sealed interface Change extends Proposal {
      */
     long hlc();
 
-    /** Returns the same transaction with another time. Only the simulator's {@code APPLYCLOCK} ablation uses this. */
+    /** Returns the same transaction with another time. Only the simulator's {@code READ_CLOCK_WHEN_APPLYING} ablation uses this. */
     default Change at(long otherHlc) {
         return this instanceof Local local
                 ? new Local(otherHlc, local.documents(), local.sidePuts(), local.node(), local.attribution())

@@ -69,7 +69,7 @@ public final class Head {
         this.lease = lease;
         this.wall = wall;
         this.randomness = randomness;
-        boolean hasLease = !Ablation.NOLEASE.isOn();
+        boolean hasLease = !Ablation.IGNORE_CLOCK_LEASE.isOn();
         this.clock = new HybridClock(wall.wallMs(), hasLease ? lease : 0, hardBoundMs);
         this.opening = new OpeningId(wall, randomness);
         if (clock.last() == lease) {

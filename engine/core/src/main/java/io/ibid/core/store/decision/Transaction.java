@@ -494,7 +494,7 @@ public final class Transaction implements Target {
             }
         }
         Overwrite overwrite = Overwrite.of(record, modifications, typing);
-        if (overwrite != null && !pending.stub().expectsRewrite() && !Ablation.EXISTUPD.isOn()) {
+        if (overwrite != null && !pending.stub().expectsRewrite() && !Ablation.UPDATE_WRITES_EXIST.isOn()) {
             Dot event = event(pending, overwrite.vv());
             written(pending, overwrite.vv().with(event), writer.overwritten(overwrite, event), "Update");
             return true;

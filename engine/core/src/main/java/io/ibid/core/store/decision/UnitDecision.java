@@ -315,7 +315,7 @@ final class UnitDecision {
         Record record = head.record(key);
         VersionVector here = record == null ? VersionVector.EMPTY : record.vv();
         neededWhole.set(position, signed.needsWhole(staged, record, here));
-        if ((!staged.floor().isAtMost(here) && !Ablation.NOFLOOR.isOn()) || neededWhole.get(position)) {
+        if ((!staged.floor().isAtMost(here) && !Ablation.SKIP_FLOOR_CHECK.isOn()) || neededWhole.get(position)) {
             needed.set(position);
             return;
         }

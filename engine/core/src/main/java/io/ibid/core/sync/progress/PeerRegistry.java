@@ -456,7 +456,7 @@ public final class PeerRegistry {
             return delivered >= commit
                     && !setAside.isRefusedForClock(key)
                     && refusedByServers.stream().noneMatch(list -> list.contains(key))
-                    && (!awaitsServer || Ablation.NOANCHOR.isOn());
+                    && (!awaitsServer || Ablation.PURGE_BEFORE_DELIVERY.isOn());
         }
 
         @Override
@@ -464,7 +464,7 @@ public final class PeerRegistry {
             return serverHas != NO_SERVER
                     && !endsHere.test(collection)
                     && !scopes.of(collection).admits(true)
-                    && !Ablation.ANCHORACK.isOn();
+                    && !Ablation.WITHHELD_COUNTS_AS_DELIVERED.isOn();
         }
     }
 }

@@ -74,7 +74,7 @@ final class ProgressiveApplier {
     }
 
     private boolean isFromServerToDevice() {
-        return (context.remote().isServer() || Ablation.PROGMULTI.isOn())
+        return (context.remote().isServer() || Ablation.EARLY_ROWS_FROM_EVERY_SENDER.isOn())
                 && !context.config().isServer();
     }
 
@@ -90,7 +90,7 @@ final class ProgressiveApplier {
                     && lane.staging().bytes() >= batchBytesMin
                     // The token can record only one progressive backfill.
                     && queries.keysOf(lane.queries()).containsAll(tokens.partialQueries())
-                    && (weakensNoCompleteQuery() || Ablation.PROGMULTI.isOn())) {
+                    && (weakensNoCompleteQuery() || Ablation.EARLY_ROWS_FROM_EVERY_SENDER.isOn())) {
                 List<Segment> read = readBehindSets(lane);
                 if (!read.isEmpty()) {
                     int ready = prebuilder.prepareBatch(read);
@@ -133,7 +133,7 @@ final class ProgressiveApplier {
     /** Returns the sender's commit up to which the live lane is applied. There is no limit while no query is live. */
     private long liveLaneCommit() {
         ResumeToken token = tokens.current();
-        return token == null || token.complete().isEmpty() || Ablation.PROGLANE.isOn()
+        return token == null || token.complete().isEmpty() || Ablation.EARLY_ROWS_BEFORE_LIVE_LANE.isOn()
                 ? Long.MAX_VALUE
                 : token.commit();
     }

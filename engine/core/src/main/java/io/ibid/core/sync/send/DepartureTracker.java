@@ -164,7 +164,7 @@ final class DepartureTracker {
         boolean isBack = before == null && commit.before.wasEvicted(key);
         for (SendLane lane : lanes.all()) {
             LaneSubscriptions subscriptions = lane.subscriptions();
-            if (subscriptions.isDeparture(key, before, after, isBack) && !Ablation.NODEPART.isOn()) {
+            if (subscriptions.isDeparture(key, before, after, isBack) && !Ablation.SKIP_DEPARTURES.isOn()) {
                 lane.enqueueRepair(key);
                 // A progressive backfill is applied first, and ignores the departure of a document that it lacks. A
                 // repair on the live lane may then bring that document, so the departure goes there too.

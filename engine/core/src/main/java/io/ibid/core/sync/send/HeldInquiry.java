@@ -206,7 +206,7 @@ final class HeldInquiry {
          * filter shows that the remote peer may hold the document.
          */
         boolean add(DocumentKey key) {
-            if (Ablation.NOHELD.isOn() || !context.mayShare(key)) {
+            if (Ablation.SKIP_HELD_INQUIRY.isOn() || !context.mayShare(key)) {
                 return false;
             }
             HashFilter filter = filters.get(key.collection());

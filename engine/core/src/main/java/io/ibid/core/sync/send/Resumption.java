@@ -39,7 +39,9 @@ final class Resumption {
         }
         SortedSet<String> collections = collectionsOf(subscriptions);
         SortedSet<String> rejected = tags.withOtherReadRules(resume.tags());
-        List<String> purged = Ablation.OLDTOKEN.isOn() ? List.of() : snapshot.reapedSince(resume.commit(), collections);
+        List<String> purged = Ablation.KEEP_EXPIRED_RESUME_TOKENS.isOn()
+                ? List.of()
+                : snapshot.reapedSince(resume.commit(), collections);
         rejected.addAll(purged);
         if (rejected.isEmpty()) {
             return null;
@@ -69,7 +71,9 @@ final class Resumption {
         if (chain.isEmpty()) {
             return Message.Reset.Reason.OLD;
         }
-        return chain.getAsInt() == resume.chain() || Ablation.NOCHAIN.isOn() ? null : Message.Reset.Reason.CHAIN;
+        return chain.getAsInt() == resume.chain() || Ablation.SKIP_COMMIT_CHAIN_CHECK.isOn()
+                ? null
+                : Message.Reset.Reason.CHAIN;
     }
 
     /** Returns whether the lane was read at a commit that our history lacks, which proves a restore. */
@@ -93,7 +97,7 @@ final class Resumption {
                 && (checkpoint.commit() > 0 || checkpoint.document() == null) // commit 0 has no documents
                 && checkpoint.commit() <= checkpoint.readAt()
                 && isIntactAfter(checkpoint.readAt(), checkpoint.chain(), collections, snapshot)
-                && (Ablation.TAGCUT.isOn() || tags.areUnchanged(backfill.tags(), collections));
+                && (Ablation.RESUME_AFTER_FILTER_CHANGE.isOn() || tags.areUnchanged(backfill.tags(), collections));
     }
 
     /**

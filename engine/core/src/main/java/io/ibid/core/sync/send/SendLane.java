@@ -183,7 +183,7 @@ final class SendLane {
     void resume(Message.BackfillOffer offer) {
         Message.Checkpoint checkpoint = offer.checkpoint();
         endRescan(); // if RESUME has more offers than there are lanes, the last lane resumes twice
-        stream.restartScan(Ablation.NOBASELINE.isOn() ? 0 : checkpoint.baseline());
+        stream.restartScan(Ablation.RESUME_IN_COMMIT_ORDER.isOn() ? 0 : checkpoint.baseline());
         boolean isOfCut = checkpoint.document() == null;
         if (subscriptions.areUnfiltered() || isOfCut) {
             seek(checkpoint.commit(), checkpoint.document());

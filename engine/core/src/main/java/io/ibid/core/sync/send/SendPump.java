@@ -380,7 +380,7 @@ final class SendPump {
         }
         SendLane live = lanes.live();
 
-        boolean isLiveAtHead = Ablation.SPLITBACKFILL.isOn() ? !atHead.isEmpty() : atHead.contains(live);
+        boolean isLiveAtHead = Ablation.CUT_BEFORE_CATCH_UP.isOn() ? !atHead.isEmpty() : atHead.contains(live);
         if (!isLiveAtHead || !areRetainedOffered || wouldPassOnProgressiveSync()) {
             return;
         }
@@ -413,7 +413,8 @@ final class SendPump {
     }
 
     private boolean wouldPassOnProgressiveSync() {
-        return progressiveSync.withholdsFrom(context.remote().storeId(), lanes::covers) && !Ablation.DIRTYCUT.isOn();
+        return progressiveSync.withholdsFrom(context.remote().storeId(), lanes::covers)
+                && !Ablation.RELAY_DURING_EARLY_ROWS.isOn();
     }
 
     /**
@@ -475,7 +476,7 @@ final class SendPump {
 
     private void assertReadyForCut(long head, @Nullable SendLane backfill) {
         // The ablation is exempt, because it must show that the simulator's oracles detect this fault.
-        if (scannedUpTo != head && !Ablation.SPLITBACKFILL.isOn()) {
+        if (scannedUpTo != head && !Ablation.CUT_BEFORE_CATCH_UP.isOn()) {
             throw new AssertionError("a CUT of commit " + head + " would overtake the live lane: " + this);
         }
         if (!lanes.mayCut(backfill == null ? lanes.live() : backfill)) {

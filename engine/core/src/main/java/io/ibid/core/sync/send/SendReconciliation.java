@@ -278,7 +278,7 @@ final class SendReconciliation {
 
     private void compareFingerprints(Run run, ComparedItems items, Fingerprint theirs) {
         Fingerprint ours = items.compared().fingerprint();
-        if (Ablation.RECONCOUNT.isOn() ? ours.count() == theirs.count() : ours.equals(theirs)) {
+        if (Ablation.RECONCILE_BY_COUNT.isOn() ? ours.count() == theirs.count() : ours.equals(theirs)) {
             sendWithTimeout(run, new ReconStep.Equal());
             finish(run.subscription, run.commit, List.of());
             return;

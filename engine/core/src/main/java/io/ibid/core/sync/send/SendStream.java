@@ -480,7 +480,7 @@ final class SendStream {
 
     /** Returns how many more bytes the remote peer allows. */
     long credit() {
-        return Ablation.NOCREDIT.isOn() ? Long.MAX_VALUE : grantedBytes - sentBytes;
+        return Ablation.IGNORE_CREDIT.isOn() ? Long.MAX_VALUE : grantedBytes - sentBytes;
     }
 
     boolean maySend() {

@@ -420,7 +420,7 @@ public final class Sender {
      */
     private @Nullable SendLane reopenCollections() {
         List<String> opened = context.tags().takeOpenedCollections();
-        return Ablation.NOTAG.isOn() ? null : lanes.reopen(opened);
+        return Ablation.IGNORE_WIDER_FILTER.isOn() ? null : lanes.reopen(opened);
     }
 
     /** Rewinds the lane to the subscription that is furthest behind, and announces the lane to the remote peer. */

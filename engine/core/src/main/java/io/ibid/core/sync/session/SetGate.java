@@ -108,7 +108,7 @@ final class SetGate implements SetWatch.Listener {
     /** Returns whether the session's rights are those of the newest published commit. */
     boolean isOpen() {
         return phase instanceof Phase.Enforcing enforcing
-                && (enforcing.sets.equals(watch.current()) || Ablation.UNGATEDSEND.isOn());
+                && (enforcing.sets.equals(watch.current()) || Ablation.SEND_WITH_STALE_SETS.isOn());
     }
 
     /** Runs the task once the gate is open, which may be at once. Tasks keep their order. */
@@ -209,7 +209,7 @@ final class SetGate implements SetWatch.Listener {
         /** An empty change is reported only after the commit that has changed the sets, which a new token must see. */
         @Override
         public Proposal decide(Head head) {
-            isOutdated = !Ablation.UNGATEDWRITE.isOn() && !policy.tryApplyAtHead(membership.at(head.newest()));
+            isOutdated = !Ablation.WRITE_WITH_STALE_SETS.isOn() && !policy.tryApplyAtHead(membership.at(head.newest()));
             return isOutdated ? Change.NOTHING : decision.decide(head);
         }
 

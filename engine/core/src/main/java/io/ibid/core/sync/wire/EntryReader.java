@@ -235,7 +235,7 @@ final class EntryReader {
         Hint hint = (head & EntryWriter.HAS_HINT) == 0 ? null : hint(in);
         in.expectEnd();
         Delta delta = new Delta(vv, reap, epochs, slots, isComplete, floor, hint);
-        if (!Ablation.BADDOT.isOn()) {
+        if (!Ablation.ACCEPT_UNCOVERED_CELLS.isOn()) {
             delta.requireValid();
         }
         return new Message.Entry(preamble.key, delta);
@@ -257,7 +257,7 @@ final class EntryReader {
                 && (in.peek() & EntryWriter.RANK_MASK) == SlotKey.EXIST.rank()
                 && !StoreThreshold.PLAIN_DOCUMENT_SLOTS.isExceededBy(size)
                 && vv.size() <= StoreThreshold.DOCUMENT_ACTORS.value()
-                && !Ablation.BADDOT.isOn();
+                && !Ablation.ACCEPT_UNCOVERED_CELLS.isOn();
     }
 
     /** Reads all slots. It only validates the leaves, and returns EXIST and the exceptions. */

@@ -86,7 +86,8 @@ final class LaneReader {
         }
         int length = bodyLength(stream, at);
         boolean isComplete = end - start - 1 >= length;
-        if (SyncThreshold.ENTRY_BYTES.isExceededBy(length) && (isComplete || !Ablation.NOLIMIT.isOn())) {
+        if (SyncThreshold.ENTRY_BYTES.isExceededBy(length)
+                && (isComplete || !Ablation.CHECK_SIZE_AFTER_ARRIVAL.isOn())) {
             throw tooLong(String.valueOf(length));
         }
         return isComplete ? start + 1 : 0;
