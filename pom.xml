@@ -267,7 +267,23 @@
         <plugin><artifactId>maven-source-plugin</artifactId><version>3.4.0</version></plugin> <!-- 3.5 needs Maven 3.9. -->
         <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin> <!-- 3.7 needs Maven 3.9. -->
         <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.12.0</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin> <!-- 3.7 needs Maven 3.9. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.6.4</version> <!-- 3.7 needs Maven 3.9. -->
+          <executions>
+            <!-- Replaces the lambdas of the finished jar with classes, in the modules that give this execution a phase. -->
+            <execution>
+              <id>lower</id>
+              <goals><goal>java</goal></goals>
+              <configuration>
+                <mainClass>io.ibid.backport.JarLowering</mainClass>
+                <includePluginDependencies>true</includePluginDependencies>
+                <arguments><argument>${project.build.directory}/${project.build.finalName}.jar</argument></arguments>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <!-- Adds the module descriptor to the finished jar, so that the compiler and the tests stay on the class path. -->
         <plugin>
           <groupId>org.moditect</groupId>

@@ -46,6 +46,7 @@
           <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j}</version></dependency>
         </dependencies>
         <executions>
+          <execution><id>lower</id><phase>package</phase></execution>
           <execution>
             <id>backport</id>
             <phase>compile</phase>

@@ -37,6 +37,7 @@
           <dependency><groupId>io.ibid</groupId><artifactId>ibid-backport</artifactId><version>${project.version}</version></dependency>
         </dependencies>
         <executions>
+          <execution><id>lower</id><phase>package</phase></execution>
           <execution>
             <id>backport</id>
             <phase>compile</phase>

@@ -187,6 +187,11 @@ build() {
 
 check_image_requirements "$image_platform"
 IFS=: read -r -a class_path <<<"$1"
+# A lowered jar joins the lambdas of a package in one class, so one of them would make all reachable.
+for index in "${!class_path[@]}"; do
+  unlowered=${class_path[index]%/*}/unlowered/${class_path[index]##*/}
+  [ ! -f "$unlowered" ] || class_path[index]=$unlowered
+done
 option_files=("$image_folder/options")
 [ -n "${IBID_IMAGE_PLAIN:-}" ] || option_files+=("$image_folder/library-options")
 mapfile -t options < <(grep -h -v -E '^(#|$)' "${option_files[@]}")

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.Location;
+import com.tngtech.archunit.core.importer.Locations;
 import com.tngtech.archunit.library.cycle_detection.CycleDetector;
 import com.tngtech.archunit.library.cycle_detection.Edge;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Reads;
+import io.ibid.testkit.UnloweredJars;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,7 +135,9 @@ class ArchitectureTest {
     static void readClasses() {
         for (JavaClass type : new ClassFileImporter()
                 .withImportOption(location -> !location.contains("/test-classes/"))
-                .importPackages("io.ibid")) {
+                .importLocations(Locations.ofPackage("io.ibid").stream()
+                        .map(location -> Location.of(UnloweredJars.of(location.asURI())))
+                        .toList())) {
             PACKAGES.add(packageOf(type));
             if (!moduleOf(packageOf(type)).startsWith("dev/") && usesFileOperation(type)) {
                 USERS_OF_FILE_OPERATIONS.add(type.getName());

@@ -8,7 +8,10 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.Location;
+import com.tngtech.archunit.core.importer.Locations;
 import io.ibid.testkit.Forbidden;
+import io.ibid.testkit.UnloweredJars;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.concurrent.Executor;
@@ -20,7 +23,9 @@ import org.junit.jupiter.api.Test;
 class RuntimeArchitectureTest {
     private static final JavaClasses RUNTIME = new ClassFileImporter()
             .withImportOption(location -> !location.contains("/test-"))
-            .importPackages("io.ibid.runtime");
+            .importLocations(Locations.ofPackage("io.ibid.runtime").stream()
+                    .map(location -> Location.of(UnloweredJars.of(location.asURI())))
+                    .toList());
 
     /** A URI is only a value, and a host supplies each {@link Executor}. */
     @Test

@@ -7,8 +7,11 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.Location;
+import com.tngtech.archunit.core.importer.Locations;
 import io.ibid.DittoBlockingStore;
 import io.ibid.legacy.LegacyStore;
+import io.ibid.testkit.UnloweredJars;
 import io.ibid.transports.DittoAdvertisementFrequency;
 import io.ibid.transports.DittoAdvertisementPower;
 import io.ibid.transports.DittoByteStream;
@@ -34,7 +37,9 @@ class PeerArchitectureTest {
 
     private static final JavaClasses IBID = new ClassFileImporter()
             .withImportOption(location -> !location.contains("/test-classes/") && !location.contains("/testkit/"))
-            .importPackages("io.ibid");
+            .importLocations(Locations.ofPackage("io.ibid").stream()
+                    .map(location -> Location.of(UnloweredJars.of(location.asURI())))
+                    .toList());
 
     @Test
     void only_its_own_package_knows_rocksdb() {

@@ -39,6 +39,7 @@ public final class WasmCompiler {
     public static void main(String[] arguments) throws IOException {
         List<File> classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(File::new)
+                .map(WasmCompiler::unlowered)
                 .toList();
         Path folder = Path.of(arguments[1]);
         boolean keepsNames = Boolean.getBoolean("ibid.wasm.names");
@@ -51,6 +52,12 @@ public final class WasmCompiler {
             compile(arguments[0], folder, classPath, TeaVMOptimizationLevel.ADVANCED, keepsNames);
             Files.writeString(stamp, inputs + hash(outputs));
         }
+    }
+
+    /** A lowered jar joins the lambdas of a package in one class, so one of them would make all reachable. */
+    private static File unlowered(File entry) {
+        File original = new File(entry.getParentFile(), "unlowered/" + entry.getName());
+        return original.isFile() ? original : entry;
     }
 
     private static String hash(List<File> roots) throws IOException {
