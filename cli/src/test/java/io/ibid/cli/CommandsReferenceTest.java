@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Generates each command's description, examples and options in docs/reference/commands.md from its help. */
+/** Generates each command's description, first examples and options in docs/reference/commands.md from its help. */
 class CommandsReferenceTest {
     /** Picocli's own command, and those for contributors. */
     private static final Set<String> UNLISTED = Set.of("help", "test", "simulate", "bench");
@@ -28,9 +29,20 @@ class CommandsReferenceTest {
     /** An option that this many commands describe alike is listed only once. */
     private static final int SHARING_COMMANDS_MIN = 3;
 
+    private static final int EXAMPLES_MAX = 2;
+
+    /** The options whose meaning configuration.md gives for {@code serve}. */
+    private static final Pattern SERVER_OPTION = Pattern.compile("--(s3-|oidc-).*");
+
+    /** Most commands describe {@code --database} alike, apart from the name of what they administer. */
+    private static final Pattern ADDRESSED_DATABASE = Pattern.compile(
+            "(The|Ibid's) database( id| of the \\w+)?\\. Default: (the one that .* addresses|the server's database)\\.");
+
     private record ArgumentRow(String name, String syntax, String meaning) {
         static ArgumentRow of(ArgSpec argument) {
-            String meaning = HelpAsMarkdown.cell(argument.description());
+            String meaning = ADDRESSED_DATABASE
+                    .matcher(HelpAsMarkdown.cell(argument.description()))
+                    .replaceAll("The database. Default: the one that `--url` addresses.");
             if (!(argument instanceof OptionSpec option)) {
                 String label = argument.paramLabel() + (argument.isMultiValue() ? "…" : "");
                 return new ArgumentRow(label, argument.required() ? label : "[" + label + "]", meaning);
@@ -42,18 +54,35 @@ class CommandsReferenceTest {
                     String.join(", ", option.names()) + value,
                     meaning + (isRequired ? " Required." : ""));
         }
+
+        boolean isServerOption() {
+            return SERVER_OPTION.matcher(name).matches();
+        }
+
+        /** Whether this is the positional form of {@code --name}, which the page explains once. */
+        boolean isPositionalName() {
+            return meaning.equals("The same as `--name`.");
+        }
     }
 
     @Test
     void the_page_has_every_command_with_its_options() throws IOException {
         List<CommandSpec> commands = Main.commandLine(Map.of()).getSubcommands().values().stream()
                 .map(CommandLine::getCommandSpec)
+                .distinct()
                 .filter(command -> !UNLISTED.contains(command.name()))
                 .toList();
         Map<ArgumentRow, List<String>> shared = sharedOptions(commands);
+        List<String> usersOfUrl = commands.stream()
+                .filter(command -> options(command).anyMatch(option -> option.name().equals("--url")))
+                .map(CommandSpec::name)
+                .toList();
         List<List<String>> rows = new ArrayList<>();
-        shared.forEach((option, users) ->
-                rows.add(List.of(code(option.syntax()), option.meaning(), String.join(", ", users))));
+        shared.forEach((option, users) -> {
+            boolean followsUrl = !option.name().equals("--url") && users.equals(usersOfUrl);
+            String commandsCell = followsUrl ? "those with `--url`" : String.join(", ", users);
+            rows.add(List.of(code(option.syntax()), option.meaning(), commandsCell));
+        });
         Map<String, List<String>> parts = new HashMap<>();
         parts.put("shared-options", GeneratedFile.table(List.of("Option", "Meaning", "Commands"), rows));
         commands.forEach(command -> parts.put(command.name(), section(command, shared.keySet())));
@@ -72,6 +101,7 @@ class CommandsReferenceTest {
         Map<ArgumentRow, List<String>> users = new TreeMap<>(Comparator.comparing(ArgumentRow::toString));
         for (CommandSpec command : commands) {
             options(command)
+                    .filter(option -> !option.isServerOption())
                     .forEach(option -> users.computeIfAbsent(option, unused -> new ArrayList<>())
                             .add(command.name()));
         }
@@ -93,23 +123,37 @@ class CommandsReferenceTest {
         List<String> lines =
                 new ArrayList<>(HelpAsMarkdown.paragraph(command.usageMessage().description()));
         lines.addAll(List.of("", "```sh"));
-        examples(command).forEach(lines::add);
+        lines.addAll(firstExamples(command));
         lines.add("```");
 
         List<List<String>> rows = new ArrayList<>();
         Stream.concat(command.positionalParameters().stream().map(ArgumentRow::of), options(command))
-                .filter(argument -> !shared.contains(argument))
+                .filter(argument ->
+                        !shared.contains(argument) && !argument.isServerOption() && !argument.isPositionalName())
                 .forEach(argument -> rows.add(List.of(code(argument.syntax()), argument.meaning())));
-        String sharedNames = options(command)
-                .filter(shared::contains)
+        String serverOptions = options(command)
+                .filter(ArgumentRow::isServerOption)
                 .map(option -> code(option.name()))
                 .collect(joining(", "));
-        if (!sharedNames.isEmpty()) {
-            rows.add(List.of("[Shared options](#shared-options)", sharedNames));
+        if (!serverOptions.isEmpty()) {
+            rows.add(List.of("[Options of `serve`](configuration.md#keys)", serverOptions));
         }
         if (!rows.isEmpty()) {
             lines.add("");
             lines.addAll(GeneratedFile.table(List.of("Argument", "Meaning"), rows));
+        }
+        return lines;
+    }
+
+    /** A line that ends in a backslash continues its example on the next one. */
+    private static List<String> firstExamples(CommandSpec command) {
+        List<String> lines = new ArrayList<>();
+        int complete = 0;
+        for (String line : examples(command).toList()) {
+            lines.add(line);
+            if (!line.endsWith("\\") && ++complete == EXAMPLES_MAX) {
+                break;
+            }
         }
         return lines;
     }

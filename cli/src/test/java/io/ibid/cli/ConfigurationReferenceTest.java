@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
@@ -22,27 +23,33 @@ class ConfigurationReferenceTest {
                 .checkTable(List.of("Key", "Value", "Command", "Meaning"), rows());
     }
 
-    /** An option that both commands describe alike has one row. */
+    /** An option that both commands describe alike has one row, which also names the form that reads a file. */
     private static List<List<String>> rows() {
-        record Row(String key, String value, String meaning) {}
-        Map<Row, String> commands = new TreeMap<>(Comparator.comparing(Row::key).thenComparing(Row::toString));
+        record Row(String keys, String value, String meaning) {}
+        Map<Row, String> commands = new TreeMap<>(Comparator.comparing((Row row) -> row.keys().replace("`", "")).thenComparing(Row::toString));
         for (String command : COMMANDS) {
-            for (OptionSpec option : Main.commandLine()
-                    .getSubcommands()
-                    .get(command)
-                    .getCommandSpec()
-                    .options()) {
-                if (!option.usageHelp() && !option.longestName().equals("--config")) {
+            CommandSpec spec = Main.commandLine().getSubcommands().get(command).getCommandSpec();
+            for (OptionSpec option : spec.options()) {
+                if (!option.usageHelp() && !option.longestName().equals("--config") && !isFileForm(option)) {
                     String value = option.typeInfo().isBoolean() ? "true|false" : option.paramLabel();
-                    Row row = new Row(
-                            option.longestName().substring(2), value, HelpAsMarkdown.cell(option.description()));
+                    Row row = new Row(keys(spec, option), value, HelpAsMarkdown.cell(option.description()));
                     commands.merge(row, command, (first, second) -> "both");
                 }
             }
         }
         List<List<String>> rows = new ArrayList<>();
         commands.forEach((row, command) ->
-                rows.add(List.of("`" + row.key() + "`", "`" + row.value() + "`", command, row.meaning())));
+                rows.add(List.of(row.keys(), "`" + row.value() + "`", command, row.meaning())));
         return rows;
+    }
+
+    private static String keys(CommandSpec command, OptionSpec option) {
+        String key = option.longestName().substring(2);
+        OptionSpec file = command.findOption(option.longestName() + "-file");
+        return file != null && isFileForm(file) ? "`%1$s`, `%1$s-file`".formatted(key) : "`" + key + "`";
+    }
+
+    private static boolean isFileForm(OptionSpec option) {
+        return String.join(" ", option.description()).startsWith("A file that holds the value of ");
     }
 }
