@@ -74,7 +74,8 @@ class CommandsReferenceTest {
                 .toList();
         Map<ArgumentRow, List<String>> shared = sharedOptions(commands);
         List<String> usersOfUrl = commands.stream()
-                .filter(command -> options(command).anyMatch(option -> option.name().equals("--url")))
+                .filter(command ->
+                        options(command).anyMatch(option -> option.name().equals("--url")))
                 .map(CommandSpec::name)
                 .toList();
         List<List<String>> rows = new ArrayList<>();

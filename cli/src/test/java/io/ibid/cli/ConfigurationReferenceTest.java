@@ -26,7 +26,8 @@ class ConfigurationReferenceTest {
     /** An option that both commands describe alike has one row, which also names the form that reads a file. */
     private static List<List<String>> rows() {
         record Row(String keys, String value, String meaning) {}
-        Map<Row, String> commands = new TreeMap<>(Comparator.comparing((Row row) -> row.keys().replace("`", "")).thenComparing(Row::toString));
+        Map<Row, String> commands = new TreeMap<>(
+                Comparator.comparing((Row row) -> row.keys().replace("`", "")).thenComparing(Row::toString));
         for (String command : COMMANDS) {
             CommandSpec spec = Main.commandLine().getSubcommands().get(command).getCommandSpec();
             for (OptionSpec option : spec.options()) {
@@ -38,8 +39,8 @@ class ConfigurationReferenceTest {
             }
         }
         List<List<String>> rows = new ArrayList<>();
-        commands.forEach((row, command) ->
-                rows.add(List.of(row.keys(), "`" + row.value() + "`", command, row.meaning())));
+        commands.forEach(
+                (row, command) -> rows.add(List.of(row.keys(), "`" + row.value() + "`", command, row.meaning())));
         return rows;
     }
 
