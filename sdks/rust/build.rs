@@ -1,5 +1,5 @@
 //! Copies the native library into the folder of the programs that Cargo builds, where the crate loads it at run time.
-//! So that folder can be moved or shipped. Nothing is downloaded, and a build succeeds without the library.
+//! So that folder can be moved or shipped. In a clone, such as that of a git dependency, the library is built first.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -12,7 +12,7 @@ fn main() {
     println!("cargo::rerun-if-changed=build.rs");
     println!("cargo::rerun-if-env-changed=IBID_NATIVE");
     println!("cargo::rerun-if-env-changed=PKG_CONFIG_PATH");
-    let source = chosen().or_else(packaged).or_else(installed);
+    let source = chosen().or_else(packaged).or_else(installed).or_else(built_in_clone);
     println!("cargo::rustc-env=IBID_PLATFORM={}", platform());
     let folder = source.as_ref().and_then(|source| source.library.parent()).unwrap_or(Path::new(""));
     println!("cargo::rustc-env=IBID_LIBRARY_FOLDER={}", folder.display());
@@ -91,6 +91,38 @@ fn installed() -> Option<Source> {
     let output = Command::new("pkg-config").args(["--variable=libdir", "ibid"]).output().ok()?;
     let folder = PathBuf::from(String::from_utf8(output.stdout).ok()?.trim().replace("\\ ", " "));
     Source::new(&folder, folder.join("../licenses"))
+}
+
+/// Builds the library if an app depends on the crate in a clone. Work on the crate itself, such as its documentation, needs none.
+fn built_in_clone() -> Option<Source> {
+    let launcher = Path::new(&variable("CARGO_MANIFEST_DIR")).join("../../ibid");
+    if !launcher.is_file()
+        || !launcher.with_file_name("pom.xml").is_file()
+        || option_env!("CARGO_PRIMARY_PACKAGE").is_some()
+    {
+        return None;
+    }
+    let out = PathBuf::from(variable("OUT_DIR"));
+    let name = format!("ibid-native-{}-{}", variable("CARGO_PKG_VERSION"), platform());
+    let built = run(Command::new(launcher)
+        .args(["package", "--native", "--linked", "--target", &platform(), "--out"])
+        .arg(&out))
+    .and_then(|()| run(Command::new("tar").args(["-xzf", &format!("{name}.tar.gz")]).current_dir(&out)));
+    if let Err(cause) = built {
+        for line in cause.to_string().lines() {
+            println!("cargo::warning={line}");
+        }
+        println!(
+            "cargo::error=Ibid's native library was not built. Fix the error above, or set IBID_NATIVE to an unpacked {name}"
+        );
+        return None;
+    }
+    Source::new(&out.join(&name).join("lib"), out.join(&name).join("licenses"))
+}
+
+fn run(command: &mut Command) -> io::Result<()> {
+    let output = command.output()?;
+    if output.status.success() { Ok(()) } else { Err(io::Error::other(String::from_utf8_lossy(&output.stderr))) }
 }
 
 /// The target, as the files of a release name it.

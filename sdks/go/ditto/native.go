@@ -62,7 +62,8 @@ func loadLibrary() error {
 	}
 	if err := library.load(path); err != nil {
 		return newError(ErrSDKUnsupported,
-			"Loading Ibid has failed. Copy %s for %s/%s beside the executable, or name its folder in %s. %v",
+			"Loading Ibid has failed. Copy %s for %s/%s beside the executable, or name its folder in %s. "+
+				"A clone has no library: run ./ibid package --sdk go there, and use the module that it writes. %v",
 			libraryFile, runtime.GOOS, runtime.GOARCH, loaderVariable, err)
 	}
 	loading.path = path

@@ -44,6 +44,7 @@ class NpmPackageTest {
 
     @Test
     void thePackageHasTheVersionOfTheRelease() {
+        assertThat(SOURCES.resolve("../../package.json")).content().contains('"' + Release.VERSION + '"');
         assertThat(SOURCES.resolve("target/ibid-sdk-" + Release.VERSION + ".tgz"))
                 .exists();
     }

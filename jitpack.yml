@@ -1,0 +1,8 @@
+# JitPack builds the libraries of any commit with these steps. Its own Maven is too old.
+jdk:
+  - openjdk21
+before_install:
+  - sdk install java 21-tem
+  - sdk install maven
+install:
+  - ./ibid install
