@@ -20,6 +20,7 @@ Classifier: Framework :: AsyncIO
 Classifier: Topic :: Database :: Database Engines/Servers
 Classifier: Typing :: Typed
 Requires-Python: >=3.10
+Requires-Dist: cbor2>=5.9
 Description-Content-Type: text/markdown
 
 {readme}"""

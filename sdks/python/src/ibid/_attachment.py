@@ -11,7 +11,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, BinaryIO, TypedDict
 
-from . import _cbor
+import cbor2
+
 from ._errors import DittoError, ErrorCode
 from ._observer import Observer
 from ._pending import Pending, run_on_thread
@@ -146,7 +147,7 @@ class Fetch(Observer[FetchProgress]):
     ) -> None:
         self._outcome = outcome
         self._pin = Pin(queue)
-        plain = _cbor.decode(encode(token, ErrorCode.STORE_ATTACHMENT_TOKEN_INVALID))
+        plain = cbor2.loads(encode(token, ErrorCode.STORE_ATTACHMENT_TOKEN_INVALID))
         super().__init__(
             queue,
             "attachments.fetch",

@@ -7,7 +7,8 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from . import _cbor
+import cbor2
+
 from ._auth import Authenticator
 from ._callbacks import running_loop
 from ._config import DittoConfig, checked
@@ -184,7 +185,7 @@ class Opening(Pending[Ditto]):
     def _start(self, config: DittoConfig, request: bytes) -> None:
         queue = self._queue
         try:
-            reply = queue.start(queue.new_id(), "database.open", request, _cbor.decode)
+            reply = queue.start(queue.new_id(), "database.open", request, cbor2.loads)
         except DittoError as cancelled:
             self._settle(None, cancelled)
         else:

@@ -7,7 +7,9 @@ from collections import deque
 from collections.abc import AsyncGenerator, Callable, Generator
 from typing import Any, Generic, TypeVar
 
-from . import _cbor, _native
+import cbor2
+
+from . import _native
 from ._callbacks import CallbackRunner
 from ._errors import DittoError, ErrorCode
 from ._pending import Pending, log
@@ -68,7 +70,7 @@ class Watch:
             self._end(None if self._queue.is_closing else error_of(status, body))
             return
         try:
-            self._on_event(_cbor.decode(body))
+            self._on_event(cbor2.loads(body))
         except Exception as error:
             self._end(error)
 

@@ -7,7 +7,9 @@ import threading
 from collections.abc import Callable, Mapping
 from typing import Any, TypeVar
 
-from . import _cbor, _native
+import cbor2
+
+from . import _native
 from ._callbacks import join_callbacks
 from ._errors import DittoError, ErrorCode
 from ._pending import Pending, finished, log
@@ -32,7 +34,7 @@ def ignore(_: object) -> None:
 def error_of(status: int, body: bytes) -> DittoError:
     if status == _native.CLOSED:
         return closed_error()
-    fields = _cbor.decode(body)
+    fields = cbor2.loads(body)
     return DittoError(fields["code"], fields["message"])
 
 
@@ -80,11 +82,11 @@ class Queue:
         status, body = self._library.call(self._handle, method, encode(arguments))
         if status != _native.REPLY:
             raise error_of(status, body)
-        return _cbor.decode(body)
+        return cbor2.loads(body)
 
     def send(self, method: str, convert: Callable[[Any], T], /, **arguments: object) -> Pending[T]:
         """Starts a request that always runs to its end."""
-        return self.start(self.new_id(), method, encode(arguments), lambda body: convert(_cbor.decode(body)))
+        return self.start(self.new_id(), method, encode(arguments), lambda body: convert(cbor2.loads(body)))
 
     def post(self, method: str, /, **arguments: object) -> None:
         """Starts a request that a closed database does not need. Any other failure is logged."""

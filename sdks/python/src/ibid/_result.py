@@ -7,7 +7,9 @@ import struct
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, TypeVar, overload
 
-from . import _cbor, _pydantic
+import cbor2
+
+from . import _pydantic
 from ._queue import process
 
 T = TypeVar("T")
@@ -33,12 +35,12 @@ class QueryResultItem(Mapping[str, Any]):
         """The fields. An observer's results share their unchanged rows, so copy such a row before you modify it."""
         value = self._value
         if value is None:
-            value = self._value = _cbor.decode(self._cbor)
+            value = self._value = cbor2.loads(self._cbor)
         return value
 
     def decode(self, kind: type[T]) -> T:
         """Returns the row as a dataclass or a model, which Pydantic validates, or unchecked as a TypedDict."""
-        return _pydantic.load(kind, _cbor.decode(self._cbor))
+        return _pydantic.load(kind, cbor2.loads(self._cbor))
 
     def json_string(self) -> str:
         """Returns compact JSON with sorted keys, which is the same in all SDKs."""
@@ -86,7 +88,7 @@ class QueryResult(Sequence[QueryResultItem]):
     @property
     def mutated_document_ids(self) -> list[Any]:
         """The ids of the documents that the statement has written."""
-        return [] if self._ids is None else _cbor.decode(self._ids)
+        return [] if self._ids is None else cbor2.loads(self._ids)
 
     @property
     def commit_id(self) -> int | None:
@@ -137,7 +139,7 @@ def split_rows(rows: bytes, at: int = 0) -> list[QueryResultItem]:
 def result_of(reply: bytes, transaction: Commit | None = None) -> QueryResult:
     if reply.startswith(_ONLY_ROWS):
         return QueryResult(split_rows(reply, _FIRST_ROW))
-    fields = _cbor.decode(reply)
+    fields = cbor2.loads(reply)
     ids = fields.get("ids")
     commit = transaction if transaction and ids else Commit(fields.get("commit"))
     return QueryResult(split_rows(fields.get("rows", b"")), ids, commit)

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import AsyncGenerator, Callable, Generator
 from typing import Any
 
-from . import _cbor
+import cbor2
+
 from ._errors import DittoError
 from ._observer import KEEP_MANY, Observer
 from ._queue import Queue, ignore
@@ -27,7 +28,7 @@ class StoreObserver(Observer[QueryResult]):
         on_error: ErrorCallback | None,
     ) -> None:
         self.query_string = query
-        self.query_arguments: dict[str, Any] = _cbor.decode(arguments)
+        self.query_arguments: dict[str, Any] = cbor2.loads(arguments)
         self._on_error = on_error
         self._items: list[QueryResultItem] = []
         self._owes_signal = False  # Whether the app has a result, after which the library holds back the next one.

@@ -6,7 +6,8 @@ import weakref
 from collections.abc import Callable
 from typing import Any, Literal
 
-from . import _cbor
+import cbor2
+
 from ._observer import Observer, Watch
 from ._pending import Pending
 from ._queue import Arguments, Queue, closed_error
@@ -20,7 +21,7 @@ class SyncSubscription(Watch):
 
     def __init__(self, queue: Queue, query: str, arguments: bytes, priority: SubscriptionPriority) -> None:
         self.query_string = query
-        self.query_arguments: dict[str, Any] = _cbor.decode(arguments)
+        self.query_arguments: dict[str, Any] = cbor2.loads(arguments)
         super().__init__(queue, "sync.subscribe", {"query": query, "args": arguments, "priority": priority})
 
 

@@ -15,7 +15,9 @@ from collections.abc import Callable, Iterator, Mapping, Sequence, Set, ValuesVi
 from decimal import Decimal
 from typing import Any, TypeVar
 
-from . import _cbor, _pydantic
+import cbor2
+
+from . import _pydantic
 from ._errors import DittoError, ErrorCode
 from ._pending import Pending
 
@@ -69,47 +71,46 @@ class Encoder:
         except Exception as error:
             raise DittoError(code, f"Cannot store {self._location(with_indexes=True)}: {error}") from error
 
-    def _encode(self, value: Any) -> bytes:
+    def _encode(self, value: object) -> bytes:
+        return cbor2.dumps(self._to_stored(value))
+
+    def _to_stored(self, value: Any) -> object:
+        """Returns a value that is plain at every level, and that the engine can store."""
         kind = type(value)
         if kind not in _PLAIN:
             value = self._to_plain(value)
             kind = type(value)
-        if kind is str:
-            return _cbor.text(value)
         if kind is dict:
-            return self._encode_dict(value)
-        if kind is int:
-            if not -(1 << 63) <= value < 1 << 63:
-                raise ValueError("the integer does not fit into 64 bits with a sign; pass it as a string")
-            return _cbor.head(_cbor.UNSIGNED, value) if value >= 0 else _cbor.head(_cbor.NEGATIVE, -1 - value)
-        if kind is float:
-            return _cbor.double(value)
+            return self._to_stored_dict(value)
         if kind is list:
-            return self._encode_list(value)
-        if kind is bytes:
-            return _cbor.head(_cbor.BYTES, len(value)) + bytes(value)
-        return _cbor.NULL if value is None else _cbor.TRUE if value else _cbor.FALSE
+            return self._to_stored_list(value)
+        if kind is str and not value.isascii():
+            value.encode()  # A lone surrogate fails here, where its path is known.
+        elif kind is int and not -(1 << 63) <= value < 1 << 63:
+            raise ValueError("the integer does not fit into 64 bits with a sign; pass it as a string")
+        return value
 
-    def _encode_dict(self, value: dict[object, object]) -> bytes:
+    def _to_stored_dict(self, value: dict[object, object]) -> dict[object, object]:
         path = self._checked_path()
-        fields: dict[str, bytes] = {}
+        fields: dict[object, object] = {}
         for key, item in value.items():
             name = key if type(key) is str else self._name_of(key)
             path.append(name)
-            field = _cbor.text(name) + self._encode(item)
-            if fields.setdefault(name, field) != field:
+            field = self._to_stored(item)
+            former = fields.setdefault(self._to_stored(name), field)
+            if former is not field and cbor2.dumps(former) != cbor2.dumps(field):
                 raise ValueError("two keys have this name, and their values differ")
             path.pop()
-        return _cbor.head(_cbor.MAP, len(fields)) + b"".join(fields.values())
+        return fields
 
-    def _encode_list(self, value: list[object]) -> bytes:
+    def _to_stored_list(self, value: list[object]) -> list[object]:
         path = self._checked_path()
         items = []
         for index, item in enumerate(value):
             path.append(index)
-            items.append(self._encode(item))
+            items.append(self._to_stored(item))
             path.pop()
-        return _cbor.head(_cbor.ARRAY, len(items)) + b"".join(items)
+        return items
 
     def _checked_path(self) -> list[str | int]:
         if len(self._path) > _MAX_DEPTH:

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The Python SDK. Its driver runs on the oldest Python, without any package, and the tools run on the newest. */
+/** The Python SDK. Its driver runs on the oldest Python, with only cbor2, and the tools run on the newest. */
 @Reads({"sdks/python", "hosts/native/error-codes.tsv"})
 public final class PythonSdk extends Sdk {
     private static final Path ENVIRONMENTS = Checkout.ROOT.resolve("sdks/scenarios/target/python");
@@ -46,7 +46,7 @@ public final class PythonSdk extends Sdk {
     protected DriverProgram build(Path output) throws Exception {
         return new DriverProgram(
                 List.of(
-                        oldest().toString(),
+                        install(oldest(), "cbor2").toString(),
                         sources().resolve("tests/driver.py").toString()),
                 variables());
     }
@@ -57,7 +57,7 @@ public final class PythonSdk extends Sdk {
     }
 
     Command withTools(Path interpreter) throws Exception {
-        return Command.of(install(interpreter, sources().resolve("requirements.txt")))
+        return Command.of(install(interpreter, Files.readString(sources().resolve("requirements.txt"))))
                 .in(sources())
                 .with(variables());
     }
@@ -69,8 +69,8 @@ public final class PythonSdk extends Sdk {
     }
 
     /** Returns the interpreter of a virtual environment with these requirements, which later runs use again. */
-    private static synchronized Path install(Path interpreter, Path requirements) throws Exception {
-        String name = Integer.toHexString((interpreter.toRealPath() + Files.readString(requirements)).hashCode());
+    private static synchronized Path install(Path interpreter, String requirements) throws Exception {
+        String name = Integer.toHexString((interpreter.toRealPath() + requirements).hashCode());
         Path folder = Files.createDirectories(ENVIRONMENTS).resolve(name);
         Path python = folder.resolve("bin/python");
         try (FileChannel file = FileChannel.open(ENVIRONMENTS.resolve(name + ".lock"), CREATE, WRITE);
@@ -79,7 +79,8 @@ public final class PythonSdk extends Sdk {
                 Command.of(interpreter, "-m", "venv", "--clear", "--without-pip", folder)
                         .output();
                 Command.of(interpreter, "-m", "pip", "--python", python, "install", "--no-compile")
-                        .arguments("--only-binary=:all:", "--requirement", requirements)
+                        .arguments("--only-binary=:all:", "--requirement")
+                        .arguments(Files.writeString(folder.resolve("requirements.txt"), requirements))
                         .output();
                 Files.createFile(folder.resolve("complete"));
             }

@@ -38,10 +38,11 @@ final class PythonWheelTest {
         Path source = SdkPackages.fakeNative(folder, "windows-x64", "ibid.dll", true);
         pack("windows-x64", source);
         Path site = folder.resolve("site");
-        Command.of(PythonSdk.oldest(), "-m", "pip", "install", "--no-index", "--only-binary=:all:")
+        Command.of(PythonSdk.oldest(), "-m", "pip", "install", "--no-index", "--no-deps", "--only-binary=:all:")
                 .arguments("--platform=win_amd64", "--find-links", folder, "--target", site, "ibid")
                 .output();
         assertThat(site.resolve("ibid/native/ibid.dll")).hasContent("windows-x64");
+        assertThat(site.resolve("ibid-1.2.3.dist-info/METADATA")).content().contains("Requires-Dist: cbor2");
         assertThat(site.resolve("ibid/py.typed")).exists();
         assertThat(site.resolve("ibid-1.2.3.dist-info/licenses/LICENSE")).exists();
         SdkPackages.assertHasRuntime(site.resolve("ibid/native"), source);

@@ -6,6 +6,7 @@ export const python = {
   label: 'Python',
   needs: 'Python 3.10 or newer',
   install: () => `python3 -m venv .venv
+.venv/bin/pip install cbor2
 .venv/bin/pip install --no-index --find-links ~/ibid-release ibid`,
   file: 'main.py',
   literal,
