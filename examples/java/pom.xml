@@ -59,6 +59,24 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Checks the app's statements against its schema, before the tests. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.6.4</version>
+        <executions>
+          <execution>
+            <id>lint</id>
+            <phase>process-test-classes</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>ibid</executable>
+              <commandlineArgs>lint --schema schema.dql src/main</commandlineArgs>
+              <skip>${skipTests}</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

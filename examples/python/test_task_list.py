@@ -1,9 +1,11 @@
 """Each test has real databases in temporary folders, and needs no server."""
 
 import socket
+import subprocess
 import tempfile
 import time
 import unittest
+from pathlib import Path
 
 from ibid import Ditto, DittoConfig, DittoError, DittoLogger, DittoTransportConfig, LogLevel
 
@@ -11,6 +13,11 @@ from database import prepare
 from task_list import TaskList
 
 TIMEOUT_SECONDS = 60
+
+
+def setUpModule() -> None:
+    """Checks the app's statements against its schema, before the tests."""
+    subprocess.run(["ibid", "lint", "--schema", "schema.dql", "."], cwd=Path(__file__).parent, check=True)
 
 
 def connect(listener: Ditto, dialer: Ditto) -> None:

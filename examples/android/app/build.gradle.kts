@@ -36,6 +36,13 @@ val copySchema = tasks.register<Copy>("copySchema") {
 }
 tasks.named("preBuild") { dependsOn(copySchema) }
 
+// Checks the app's statements against that schema, before the tests.
+val lintStatements = tasks.register<Exec>("lintStatements") {
+    commandLine("ibid", "lint", "--schema", "../schema.dql", "src/main")
+    mustRunAfter(copySchema)
+}
+tasks.withType<Test>().configureEach { dependsOn(lintStatements) }
+
 dependencies {
     implementation("io.ibid:ibid-android:0.7.0")
 

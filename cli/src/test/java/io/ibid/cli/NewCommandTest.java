@@ -3,6 +3,8 @@ package io.ibid.cli;
 import static io.ibid.runtime.version.Release.VERSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import io.ibid.testkit.Command;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,6 +86,25 @@ class NewCommandTest {
         assertThat(names(".")).containsExactly(".gitignore", "README.md", "icon.png", "name.txt", "vendor");
         assertThat(names("vendor")).containsExactly("ibid-manual", WHEEL);
         assertThat(work.resolve("icon.png")).hasBinaryContent(image);
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void a_build_calls_the_launcher_by_its_path_if_the_path_lacks_it() throws Exception {
+        write("ibid/examples/wheel/pom.xml", "<executable>ibid</executable>");
+        write("ibid/examples/wheel/package.json", "\"lint\": \"ibid lint src\"");
+        write("ibid/examples/wheel/test.py", "run([\"ibid\", \"lint\"])");
+        Path home = Files.move(release.resolve("ibid"), release.resolve("R&D \"x\"")).toRealPath();
+
+        Command.java(Main.class, "-Dibid.home=" + home)
+                .arguments("new", work, "--template=wheel")
+                .with("PATH", work)
+                .output();
+
+        Path parent = home.getParent();
+        assertThat(work.resolve("pom.xml")).hasContent("<executable>" + parent + "/R&amp;D \"x\"/bin/ibid</executable>");
+        assertThat(work.resolve("package.json")).hasContent("\"lint\": \"'" + parent + "/R&D \\\"x\\\"/bin/ibid' lint src\"");
+        assertThat(work.resolve("test.py")).hasContent("run([\"" + parent + "/R&D \\\"x\\\"/bin/ibid\", \"lint\"])");
     }
 
     @Test

@@ -39,11 +39,14 @@ final class AppSources {
     private final String token = UUID.randomUUID().toString();
     private final Template template;
     private final String appName;
+    private final LauncherCalls launcherCalls;
 
     /** The path in the app for each file that is copied. */
     private final Map<Path, String> destinations = new HashMap<>();
 
-    AppSources(Template template, Path manual, String appName) throws IOException {
+    AppSources(Template template, IbidHome home, String appName) throws IOException {
+        Path manual = home.manual();
+        launcherCalls = new LauncherCalls(home.launcher());
         this.template = template;
         this.appName = appName;
         List<String> ignored = new ArrayList<>(LEFT_OUT);
@@ -74,6 +77,7 @@ final class AppSources {
                     .replace(EXAMPLE_KEY, operatorKey)
                     .replace(EXAMPLE_TOKEN, token)
                     .replace(Template.APP_NAME, appName);
+            content = launcherCalls.adapt(destination, content);
         }
         return content.getBytes(ISO_8859_1);
     }

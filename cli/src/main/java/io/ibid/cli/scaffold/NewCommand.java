@@ -59,7 +59,7 @@ public final class NewCommand implements Callable<Integer> {
             app.requirePathWithout(template.unsupported());
             app.requireVacant(); // before a build costs minutes
             ReleaseFolders releases = release == null ? home.provide(template) : new ReleaseFolders(List.of(release));
-            Map<String, byte[]> files = new AppSources(template, home.manual(), app.name()).read();
+            Map<String, byte[]> files = new AppSources(template, home, app.name()).read();
             for (String glob : template.files()) {
                 files.putAll(releases.vendorFiles(glob, template.packageOptions()));
             }
@@ -102,7 +102,7 @@ public final class NewCommand implements Callable<Integer> {
     }
 
     /** Returns the path as one word of this system's shell. */
-    private static String quote(Path path) {
+    static String quote(Path path) {
         String word = path.toString();
         if (IbidHome.IS_WINDOWS) {
             return word.matches("[\\w:\\\\.~-]+") ? word : '"' + word + '"';
