@@ -87,7 +87,7 @@
     <jetbrains.annotations>26.1.0</jetbrains.annotations>
     <jline>4.7.1</jline>
     <jmh>1.37</jmh>
-    <jmdns>3.6.5</jmdns>
+    <jmdns>3.6.6</jmdns>
     <jna>5.19.1</jna>
     <jspecify>1.0.1</jspecify>
     <junit>6.1.3</junit>
