@@ -144,7 +144,7 @@ class GitInstallTest {
         }
     }
 
-    private Command typed(String script) {
+    private Command typed(String script) throws IOException {
         String path = String.join(
                 File.pathSeparator,
                 folder.toString(),
