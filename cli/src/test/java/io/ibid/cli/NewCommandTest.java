@@ -3,8 +3,6 @@ package io.ibid.cli;
 import static io.ibid.runtime.version.Release.VERSION;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import io.ibid.testkit.Command;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,7 +94,8 @@ class NewCommandTest {
         write("ibid/examples/wheel/pom.xml", "<executable>ibid</executable>");
         write("ibid/examples/wheel/package.json", "\"lint\": \"ibid lint src\"");
         write("ibid/examples/wheel/test.py", "run([\"ibid\", \"lint\"])");
-        Path home = Files.move(release.resolve("ibid"), release.resolve("R&D \"x\"")).toRealPath();
+        Path home = Files.move(release.resolve("ibid"), release.resolve("R&D \"x\""))
+                .toRealPath();
 
         Command.java(Main.class, "-Dibid.home=" + home)
                 .arguments("new", work, "--template=wheel")
@@ -102,8 +103,10 @@ class NewCommandTest {
                 .output();
 
         Path parent = home.getParent();
-        assertThat(work.resolve("pom.xml")).hasContent("<executable>" + parent + "/R&amp;D \"x\"/bin/ibid</executable>");
-        assertThat(work.resolve("package.json")).hasContent("\"lint\": \"'" + parent + "/R&D \\\"x\\\"/bin/ibid' lint src\"");
+        assertThat(work.resolve("pom.xml"))
+                .hasContent("<executable>" + parent + "/R&amp;D \"x\"/bin/ibid</executable>");
+        assertThat(work.resolve("package.json"))
+                .hasContent("\"lint\": \"'" + parent + "/R&D \\\"x\\\"/bin/ibid' lint src\"");
         assertThat(work.resolve("test.py")).hasContent("run([\"" + parent + "/R&D \\\"x\\\"/bin/ibid\", \"lint\"])");
     }
 

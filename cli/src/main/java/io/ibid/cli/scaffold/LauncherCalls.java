@@ -18,7 +18,8 @@ record LauncherCalls(Path launcher) {
         String path = asBytes(launcher.toString());
         if (name.endsWith("pom.xml")) {
             return content.replace(
-                    "<executable>ibid<", "<executable>" + path.replace("&", "&amp;").replace("<", "&lt;") + "<");
+                    "<executable>ibid<",
+                    "<executable>" + path.replace("&", "&amp;").replace("<", "&lt;") + "<");
         }
         if (name.endsWith("package.json")) {
             return content.replace(": \"ibid ", ": \"" + escape(asBytes(NewCommand.quote(launcher))) + " ");

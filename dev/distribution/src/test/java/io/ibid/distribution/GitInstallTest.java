@@ -80,14 +80,16 @@ class GitInstallTest {
         Path repository = folder.resolve("repository");
         FreshCloneTest.linkCachedLibraries(repository);
         String options = "-Dmaven.repo.local=" + repository;
-        String printed = typed(documented("git clone")).with("MAVEN_OPTS", options).output();
+        String printed =
+                typed(documented("git clone")).with("MAVEN_OPTS", options).output();
         write("pom.xml", """
                 <project>
                   <modelVersion>4.0.0</modelVersion><groupId>app</groupId><artifactId>notes</artifactId><version>1</version>
                   <dependencies>%s</dependencies>
                 </project>""".formatted(printed.replaceFirst("(?s).*(<dependency>.*</dependency>).*", "$1")));
         write("Notes.java", programOf("java", "class Notes"));
-        typed("rm -rf ibid && mvn -B " + options + " dependency:copy-dependencies").output();
+        typed("rm -rf ibid && mvn -B " + options + " dependency:copy-dependencies")
+                .output();
         assertSyncs("java -cp 'target/dependency/*' Notes.java");
     }
 
@@ -103,7 +105,7 @@ class GitInstallTest {
         assertThat(result.output()).contains("the build failed", "was not built");
     }
 
-    private Command installation(String tool) throws IOException {
+    private Command installation(String tool) throws Exception {
         Programs.require(tool.equals("pip") ? "python3" : tool);
         return typed(
                 switch (tool) {
@@ -127,10 +129,11 @@ class GitInstallTest {
     }
 
     private void write(String file, String text) throws IOException {
-        Files.writeString(app.resolve(file), text.replace("127.0.0.1:4080", address).replace("PASTE_TOKEN", token));
+        Files.writeString(
+                app.resolve(file), text.replace("127.0.0.1:4080", address).replace("PASTE_TOKEN", token));
     }
 
-    private void assertSyncs(String program) throws IOException {
+    private void assertSyncs(String program) throws Exception {
         Command serve = Command.java(Main.class)
                 .arguments("serve", "--database=notes", "--data", folder.resolve("server"))
                 .arguments("--http", address, "--dev-token", token);
@@ -144,7 +147,7 @@ class GitInstallTest {
         }
     }
 
-    private Command typed(String script) throws IOException {
+    private Command typed(String script) throws Exception {
         String path = String.join(
                 File.pathSeparator,
                 folder.toString(),

@@ -141,7 +141,9 @@ class ReleaseTest {
         FreshCloneTest.linkCachedLibraries(cache);
         new Command(example("service"), "tar", "-xzf", release.resolve("ibid-maven-" + Project.VERSION + ".tar.gz"))
                 .output();
-        assertThat(new Command(example("service"), "mvn", "-B", "-Dmaven.repo.local=" + cache, "test").with("PATH", archive.home().resolve("bin") + File.pathSeparator + System.getenv("PATH")).output())
+        assertThat(new Command(example("service"), "mvn", "-B", "-Dmaven.repo.local=" + cache, "test")
+                        .with("PATH", archive.home().resolve("bin") + File.pathSeparator + System.getenv("PATH"))
+                        .output())
                 .containsPattern("Tests run: [1-9]");
     }
 
