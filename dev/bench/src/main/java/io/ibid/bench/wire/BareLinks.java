@@ -31,7 +31,8 @@ final class BareLinks implements AutoCloseable {
     private record End(ExecutorService loop, Transport transport) {
         static End open() {
             ExecutorService loop = Executors.newSingleThreadExecutor();
-            return new End(loop, new Transport(loop, loop, deviceKeys(), "links", null));
+            KeyPair keys = deviceKeys();
+            return new End(loop, new Transport(loop, loop, () -> keys, "links", null));
         }
 
         private static KeyPair deviceKeys() {

@@ -180,6 +180,7 @@ public final class Database {
                 sync.meshLinks(),
                 () -> MeshTopology.of(presence.graph()),
                 ActiveSettings.ofChooser(parameters.current()));
+        sync.whenStarted(presence::onSyncStarted);
         presence.whenChanged(chooser::meshChanged);
         presence.whenChanged(() -> {
             PresenceGraph graph = presence.graph();

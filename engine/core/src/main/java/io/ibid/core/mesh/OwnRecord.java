@@ -26,6 +26,8 @@ final class OwnRecord {
     private static final long RADIO_MESH_BYTES_PER_SECOND = 1_500;
 
     private enum Phase {
+        /** Sync has never started, so nothing is signed. */
+        UNUSED,
         /** The record is true, or its successor is scheduled. */
         VALID,
         /** This peer has no links, and the record ignores the changes since it lost them. */
@@ -45,7 +47,7 @@ final class OwnRecord {
     private final IntSupplier peersSharingAirtime;
     private final Runnable onSigned;
     private @Nullable SignedRecord signed;
-    private Phase phase = Phase.VALID;
+    private Phase phase = Phase.UNUSED;
     private long epoch;
     private long signedAtMs;
     /** Also true while a record is being signed, so that records are signed in the order of their versions. */
@@ -102,6 +104,15 @@ final class OwnRecord {
         supersede(new Version(epoch, 0));
     }
 
+    /** Allows signing. Returns false if it was allowed already. */
+    boolean tryBegin() {
+        if (phase != Phase.UNUSED) {
+            return false;
+        }
+        phase = Phase.VALID;
+        return true;
+    }
+
     /** Handles a new link. It must be called before anything is sent on that link. */
     void onLinkUp() {
         if (phase == Phase.SUSPENDED) {
@@ -113,7 +124,7 @@ final class OwnRecord {
 
     /** Schedules a new version, because the record may have changed. */
     void scheduleUpdate() {
-        if (!isScheduled) {
+        if (phase != Phase.UNUSED && !isScheduled) {
             isScheduled = true;
             long restMs = ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.value()
                     - ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.cap(clock.monotonicMs() - signedAtMs);

@@ -205,6 +205,17 @@ public final class Presence implements SideChannel {
 
     private void onOwnChange() {
         onGraphChange();
+        scheduleOwnRecord();
+    }
+
+    /** The first record is signed now, so that it is ready for the first link. */
+    public void onSyncStarted() {
+        if (ownRecord.tryBegin()) {
+            scheduleOwnRecord();
+        }
+    }
+
+    private void scheduleOwnRecord() {
         if (description != null && !isServer) {
             ownRecord.scheduleUpdate();
         }

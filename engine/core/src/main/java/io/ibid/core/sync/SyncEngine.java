@@ -83,6 +83,7 @@ public final class SyncEngine {
     private final SyncStatus status;
     private final TombstoneIndexer tombstoneIndexer;
     private Runnable interestListener = () -> {};
+    private Runnable startListener = () -> {};
 
     /** The subscribed collections of which this peer's login may read nothing. A warning was logged once for each. */
     private Set<String> unreadable = Collections.emptySet();
@@ -184,7 +185,13 @@ public final class SyncEngine {
     public void start() {
         startedAtMs = host.env().clock().monotonicMs();
         host.deliveries().onSyncStarted();
+        startListener.run();
         sessions.start();
+    }
+
+    /** Sets the listener that runs at each {@link #start}. */
+    public void whenStarted(Runnable listener) {
+        startListener = listener;
     }
 
     /** Ends all sessions and stops dialing. Subscriptions and addresses are kept for the next {@link #start}. */

@@ -72,9 +72,7 @@ public final class Transports implements TransportHost {
     @Override
     public void reportTo(TransportConditions conditions) {
         sync.whenLanStateChanges(state -> database.loop().execute(() -> conditions.setLan(state)));
-        for (RadioKind kind : RadioKind.values()) {
-            sync.radio(kind).whenConditionChanges(radio -> database.loop().execute(() -> conditions.setRadio(radio)));
-        }
+        sync.whenRadioConditionChanges(radio -> database.loop().execute(() -> conditions.setRadio(radio)));
     }
 
     @Override

@@ -162,7 +162,7 @@ public final class OpenDatabase implements AutoCloseable {
             this.transport = new Transport(
                     loop,
                     loop::runSoonWhileOpen,
-                    directory.deviceKey().pair(),
+                    directory.deviceKey()::pair,
                     directory.deviceKey().peerKey(),
                     options.sharedKey());
             this.engine = new Engine(new JvmHost(options, directory, threads, transport, clock, randomness, this));
@@ -185,7 +185,7 @@ public final class OpenDatabase implements AutoCloseable {
                     transport,
                     engine.dialling(),
                     engine.gate(),
-                    lanSetup(options, directory),
+                    () -> lanSetup(options, directory),
                     this::closedError,
                     logs::start);
 

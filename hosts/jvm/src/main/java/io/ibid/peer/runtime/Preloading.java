@@ -72,11 +72,6 @@ public final class Preloading {
     }
 
     static Set<Class<?>> loadForOpening() {
-        try {
-            KeyFactory.getInstance("EC"); // loads the security providers, which read the device's key
-        } catch (NoSuchAlgorithmException e) { // the opening reports this
-            LOG.debug("Preloading the security providers failed: {}", e.toString());
-        }
         Set<Class<?>> loaded = load(List.of(Engine.class, OpenDatabase.class), List.of("io.ibid."), Preloading::parts);
         // The first line of the log needs the file of time zones, and may report that no descriptor is left.
         ZoneRules unused = ZoneId.systemDefault().getRules();
@@ -85,9 +80,10 @@ public final class Preloading {
 
     static Set<Class<?>> loadForSync() {
         try {
+            KeyFactory.getInstance("EC"); // loads the security providers, which parse the device's key
             Cipher.getMaxAllowedKeyLength("AES"); // reads files, for which a later handshake may have no descriptor
         } catch (NoSuchAlgorithmException e) { // the handshake reports this
-            LOG.debug("Preloading the policy for ciphers failed: {}", e.toString());
+            LOG.debug("Preloading the cryptography failed: {}", e.toString());
         }
         return load(List.of(Session.class, Apply.class), SYNC_PACKAGES, Preloading::mentioned);
     }

@@ -12,6 +12,7 @@ import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.route.TunnelSecurity;
 import io.ibid.core.value.Value;
 import io.ibid.peer.platform.Host;
+import io.ibid.peer.platform.OnFirstUse;
 import io.ibid.peer.platform.Platform;
 import io.ibid.peer.transport.http.WebClient;
 import io.ibid.peer.transport.link.OpenLinks;
@@ -79,18 +80,19 @@ public final class Transport implements Links, AutoCloseable {
     private final String peerKey;
     private final WebClient web = new WebClient();
     private final CustomTransports custom = new CustomTransports();
-    private final KeyPair device;
+    private final Supplier<KeyPair> device;
     private final BlockingLogins logins;
-    private final Tls tls;
     private volatile BooleanSupplier isPrivacyStrict = () -> false;
-    private final PeerAuthenticator authenticator;
-    private final TunnelTls tunnelTls;
+    private final OnFirstUse<Handshakes> handshakes;
     private final OpenLinks links;
-    private final IncomingConnections incoming;
     private final Set<TcpListener> listeners = ConcurrentHashMap.newKeySet();
     private final Map<String, RadioRoute> radios = new ConcurrentHashMap<>();
     private volatile Set<String> configuredAddresses = Set.of();
     private volatile Runnable credentialListener = () -> {};
+    private volatile BiConsumer<String, ConnectionFailure> handshakeListener = (address, failure) -> {};
+
+    /** The parts that need the device's key. */
+    private record Handshakes(PeerAuthenticator authenticator, TunnelTls tunnels, IncomingConnections incoming) {}
 
     private record RadioRoute(Predicate<String> isAddress, Links links) {}
 
@@ -113,20 +115,34 @@ public final class Transport implements Links, AutoCloseable {
     /**
      * @param loop runs tasks in order on the database's loop
      * @param soon like {@code loop}, but may run a task at once on the calling platform thread
-     * @param device the key pair of this device
+     * @param device the key pair of this device, which is not asked for before its first use
      * @param peerKey this device's peer key
      * @param shared the key that all admitted peers have, or null
      */
-    public Transport(Executor loop, Executor soon, KeyPair device, String peerKey, @Nullable SharedKey shared) {
+    public Transport(
+            Executor loop, Executor soon, Supplier<KeyPair> device, String peerKey, @Nullable SharedKey shared) {
         Rejections rejections = new Rejections();
         this.peerKey = peerKey;
         this.device = device;
         this.logins = new BlockingLogins(loop);
-        this.tls = new Tls(device, shared);
-        this.authenticator = new PeerAuthenticator(tls, logins);
-        this.tunnelTls = new TunnelTls(device, peerKey, shared, authenticator::identity);
         this.links = new OpenLinks(loop, soon, rejections);
-        this.incoming = new IncomingConnections(authenticator, links, rejections);
+        this.handshakes = new OnFirstUse<>(() -> newHandshakes(shared, rejections));
+    }
+
+    private Handshakes newHandshakes(@Nullable SharedKey shared, Rejections rejections) {
+        KeyPair pair = device.get();
+        PeerAuthenticator authenticator = new PeerAuthenticator(new Tls(pair, shared), logins);
+        IncomingConnections incoming = new IncomingConnections(authenticator, links, rejections);
+        incoming.whenHandshakeFails((address, failure) -> handshakeListener.accept(address, failure));
+        return new Handshakes(authenticator, new TunnelTls(pair, peerKey, shared, authenticator::identity), incoming);
+    }
+
+    private PeerAuthenticator authenticator() {
+        return handshakes.get().authenticator();
+    }
+
+    private IncomingConnections incoming() {
+        return handshakes.get().incoming();
     }
 
     /** Sets which {@code https} and {@code wss} servers are trusted. Call it before the first login. */
@@ -145,7 +161,17 @@ public final class Transport implements Links, AutoCloseable {
 
     /** Secures tunnels with the credentials that secure this peer's links. */
     public TunnelSecurity tunnelSecurity() {
-        return tunnelTls;
+        return new TunnelSecurity() {
+            @Override
+            public Session connect(PeerKey responder) {
+                return handshakes.get().tunnels().connect(responder);
+            }
+
+            @Override
+            public Session accept(boolean isOnDialledLink) {
+                return handshakes.get().tunnels().accept(isOnDialledLink);
+            }
+        };
     }
 
     /** See {@code SyncControl.addTransport}. It is dialled once {@link #dialCustom} has named its address. */
@@ -175,7 +201,7 @@ public final class Transport implements Links, AutoCloseable {
 
     private byte[] sign(byte[] challenge) {
         try {
-            return P256Signatures.signInDer(device.getPrivate(), challenge);
+            return P256Signatures.signInDer(device.get().getPrivate(), challenge);
         } catch (GeneralSecurityException e) {
             throw new IbidException(
                     ErrorCode.AUTHENTICATION_FAILED, "the device key cannot sign: " + e.getMessage(), e);
@@ -210,21 +236,22 @@ public final class Transport implements Links, AutoCloseable {
                 PeerKey.parse(peerKey), requiresCredentials ? Identity.Mode.CERTIFIED : Identity.Mode.DEVELOPMENT);
         // The database must know the credential before a link can show it.
         logins.post(on -> on.identifyAsServer(Objects.requireNonNull(identity.credential())));
-        authenticator.actAsServer(identity);
+        authenticator().actAsServer(identity);
         onIdentityChanged();
     }
 
     /** See {@code SyncControl.demandToken}. */
     public void demandToken(@Nullable String token) {
-        authenticator.demandToken(token);
+        authenticator().demandToken(token);
         links.onIdentityChanged();
     }
 
     /** See {@code SyncControl.presentToken}. */
     public void presentToken(Supplier<Optional<String>> token) {
         byte[] ownKey = PeerKey.parse(peerKey).bytes();
-        authenticator.presentToken(
-                () -> token.get().map(text -> TokenProof.of(text, ownKey)).orElse(new byte[0]));
+        authenticator()
+                .presentToken(() ->
+                        token.get().map(text -> TokenProof.of(text, ownKey)).orElse(new byte[0]));
     }
 
     /**
@@ -232,21 +259,21 @@ public final class Transport implements Links, AutoCloseable {
      * the loop.
      */
     public @Nullable PeerCredential credential() {
-        return authenticator.identity().credential();
+        return authenticator().identity().credential();
     }
 
     /**
      * Whether this peer can authenticate to other peers now, by a shared key or a valid certificate. Not on the loop.
      */
     public boolean canAuthenticate() {
-        return authenticator.canAuthenticate();
+        return authenticator().canAuthenticate();
     }
 
     /**
      * Whether this peer has a shared key or a server, and so may connect to peers on other machines. Not on the loop.
      */
     public boolean mayLeaveMachine() {
-        return authenticator.mayLeaveMachine();
+        return authenticator().mayLeaveMachine();
     }
 
     /**
@@ -254,7 +281,7 @@ public final class Transport implements Links, AutoCloseable {
      * loop.
      */
     public @Nullable String whyLoginsAreRefused() {
-        return authenticator.whyLoginsAreRefused();
+        return authenticator().whyLoginsAreRefused();
     }
 
     /**
@@ -275,7 +302,7 @@ public final class Transport implements Links, AutoCloseable {
      * fails.
      */
     public void whenHandshakeFails(BiConsumer<String, ConnectionFailure> listener) {
-        incoming.whenHandshakeFails(listener);
+        handshakeListener = listener;
     }
 
     private void onIdentityChanged() {
@@ -301,12 +328,12 @@ public final class Transport implements Links, AutoCloseable {
      * the loop.
      */
     public void attach(Wire wire, Acceptor acceptor) {
-        links.start(wire, false, authenticator::whyLoginsAreRefused, acceptor::accepted);
+        links.start(wire, false, authenticator()::whyLoginsAreRefused, acceptor::accepted);
     }
 
     /** Takes over a WebSocket in which the remote peer authenticates by TLS, as it does over TCP. Does not block. */
     public void attachPeer(MessagePipe socket, Acceptor acceptor) {
-        incoming.accept(socket, acceptor);
+        incoming().accept(socket, acceptor);
     }
 
     /** Routes the dials of a radio's addresses to its scheduler, in place of an earlier radio of that name. */
@@ -316,18 +343,18 @@ public final class Transport implements Links, AutoCloseable {
 
     /** Authenticates a stream that a radio has dialled, and starts its link. Blocks. */
     public void dialRadio(MessagePipe pipe, Dialler dialler) throws IOException {
-        authenticator.requireCredential(false);
-        start(authenticator.dialRadio(pipe, pipe.remoteAddress()), true, dialler);
+        authenticator().requireCredential(false);
+        start(authenticator().dialRadio(pipe, pipe.remoteAddress()), true, dialler);
     }
 
     /** Takes over a stream that a radio has accepted. Does not block. */
     public void attachRadio(MessagePipe pipe, Acceptor acceptor) {
-        incoming.acceptRadio(pipe, acceptor);
+        incoming().acceptRadio(pipe, acceptor);
     }
 
     /** Takes over a connection of a port that {@link #listenRaw} has opened. Does not block. */
     public void attachTcp(TcpConnection connection, Acceptor acceptor) {
-        incoming.accept("peer port", connection.socket, acceptor);
+        incoming().accept("peer port", connection.socket, acceptor);
     }
 
     /**
@@ -359,7 +386,7 @@ public final class Transport implements Links, AutoCloseable {
         try {
             TcpListener listener = new TcpListener(
                     resolve(address),
-                    (port, socket) -> incoming.accept(port.toString(), socket, acceptor),
+                    (port, socket) -> incoming().accept(port.toString(), socket, acceptor),
                     listeners::remove);
             listeners.add(listener);
             listener.start();
@@ -376,7 +403,7 @@ public final class Transport implements Links, AutoCloseable {
     }
 
     private InetSocketAddress resolve(PeerAddress address) throws UnknownHostException {
-        return authenticator.mayLeaveMachine() ? address.resolve() : address.resolveLoopback();
+        return authenticator().mayLeaveMachine() ? address.resolve() : address.resolveLoopback();
     }
 
     @Override
@@ -414,9 +441,9 @@ public final class Transport implements Links, AutoCloseable {
     }
 
     private void dialStream(String address, Dialler dialler) throws IOException {
-        authenticator.requireCredential(false);
+        authenticator().requireCredential(false);
         StreamLine.Connection connection = custom.line(address).connect();
-        start(authenticator.authenticate(connection, connection.isDialler()), connection.isDialler(), dialler);
+        start(authenticator().authenticate(connection, connection.isDialler()), connection.isDialler(), dialler);
     }
 
     /**
@@ -424,16 +451,16 @@ public final class Transport implements Links, AutoCloseable {
      * accepts a WebSocket with TLS inside.
      */
     private void dialUrl(ServerAddress url, Dialler dialler) throws IOException {
-        boolean mayBePeer = authenticator.hasCredentialBesides(url)
+        boolean mayBePeer = authenticator().hasCredentialBesides(url)
                 && !logins.view().isKnownServer(url)
-                && authenticator.usesTls(Loopback.hosts(url));
+                && authenticator().usesTls(Loopback.hosts(url));
         MessagePipe socket = mayBePeer ? WebSocketWire.dialPeer(web, url) : null;
         if (socket == null) {
             dialServer(url, dialler);
             return;
         }
         try {
-            start(authenticator.authenticate(socket, true), true, dialler);
+            start(authenticator().authenticate(socket, true), true, dialler);
         } catch (IOException handshakeFailed) {
             logInInstead(url, dialler, handshakeFailed);
         }
@@ -463,7 +490,7 @@ public final class Transport implements Links, AutoCloseable {
         if (remote.getAddress().isAnyLocalAddress()) { // as a listener on all interfaces reports its address
             remote = new InetSocketAddress(InetAddress.getLoopbackAddress(), remote.getPort());
         }
-        authenticator.requireCredential(remote.getAddress().isLoopbackAddress());
+        authenticator().requireCredential(remote.getAddress().isLoopbackAddress());
         Socket socket = new Socket();
         try {
             Sockets.connect(socket, remote);
@@ -471,11 +498,11 @@ public final class Transport implements Links, AutoCloseable {
             NetworkErrors.closeOrWarn(socket);
             throw failed;
         }
-        start(authenticator.authenticate(socket, true, configuredAddresses.contains(address)), true, dialler);
+        start(authenticator().authenticate(socket, true, configuredAddresses.contains(address)), true, dialler);
     }
 
     private void start(SocketWire wire, boolean isDialler, Dialler dialler) {
-        links.start(wire, isDialler, authenticator.validityOf(wire), dialler::connected);
+        links.start(wire, isDialler, authenticator().validityOf(wire), dialler::connected);
     }
 
     /** Closes every port and stream, and cuts every link without flushing. Idempotent. */

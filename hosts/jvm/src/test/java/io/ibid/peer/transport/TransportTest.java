@@ -48,7 +48,7 @@ class TransportTest {
     private static final PeerAddress ANY_PORT = PeerAddress.parse("127.0.0.1:0");
 
     private final ExecutorService loop = Executors.newSingleThreadExecutor();
-    private final Transport transport = new Transport(loop, loop, TestKeys.device(), "pk", null);
+    private final Transport transport = new Transport(loop, loop, TestKeys::device, "pk", null);
 
     @AfterEach
     void close() {
@@ -143,7 +143,7 @@ class TransportTest {
     void the_loop_learns_of_a_login_before_a_link_shows_it(@TempDir Path folder) throws Exception {
         KeyPair keys = TestKeys.device();
         String peerKey = PeerKey.of(TestKeys.point(keys)).toString();
-        Transport till = new Transport(loop, loop, keys, peerKey, null);
+        Transport till = new Transport(loop, loop, () -> keys, peerKey, null);
         BlockingQueue<String> events = new LinkedBlockingQueue<>();
         TestLogins.attach(till, loop, "{}", login -> events.add("login"));
         try (MockIdentityService service = new MockIdentityService(folder)) {
@@ -270,7 +270,7 @@ class TransportTest {
             loop.execute(task);
         };
         Recorder accepting = new Recorder();
-        try (Transport flooded = new Transport(watched, watched, TestKeys.device(), "pk", null);
+        try (Transport flooded = new Transport(watched, watched, TestKeys::device, "pk", null);
                 Socket flood = new Socket(
                         InetAddress.getLoopbackAddress(),
                         flooded.listen(ANY_PORT, accepting::connected).address().port())) {

@@ -141,7 +141,7 @@ class TransportThresholdTest {
 
         Network(Tuning tuning, @Nullable SharedKey key, String keptLogins) {
             scope = tuning.install();
-            transport = new Transport(loop, loop, TestKeys.device(), "pk", key);
+            transport = new Transport(loop, loop, TestKeys::device, "pk", key);
             TestLogins.attach(transport, loop, keptLogins, login -> {});
             transport.whenHandshakeFails((from, failure) -> far.failed(failure));
             address = transport

@@ -5,6 +5,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.platform.OnFirstUse;
 import io.ibid.peer.transport.tls.P256Signatures;
 import io.ibid.peer.transport.tls.PublicPoint;
 import io.ibid.runtime.encryption.DataCipher;
@@ -18,6 +19,8 @@ import java.security.NoSuchAlgorithmException;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
+import java.util.List;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -35,12 +38,16 @@ public final class DeviceKey implements Signatures {
         RENEW
     }
 
-    private final KeyPair pair;
+    private final Supplier<KeyPair> pair;
     private final byte[] publicPoint;
 
     private DeviceKey(KeyPair pair) {
+        this(PublicPoint.of((ECPublicKey) pair.getPublic()), () -> pair);
+    }
+
+    private DeviceKey(byte[] publicPoint, Supplier<KeyPair> pair) {
         this.pair = pair;
-        this.publicPoint = PublicPoint.of((ECPublicKey) pair.getPublic());
+        this.publicPoint = publicPoint;
     }
 
     /**
@@ -53,6 +60,11 @@ public final class DeviceKey implements Signatures {
         try {
             FileTree.create(directory);
             DeviceKeyFiles files = new DeviceKeyFiles(directory, cipher);
+            byte[] intact = mayLackCurves() ? null : files.readIfIntact();
+            byte[] point = intact == null ? null : PublicPoint.ofEncoded(intact);
+            if (intact != null && point != null) {
+                return new DeviceKey(point, new OnFirstUse<>(() -> parse(intact, directory)));
+            }
             boolean wasDeleted = !Files.exists(directory.resolve(DeviceKeyFiles.PRIVATE_FILE));
             KeyPair pair = wasDeleted && ifLost == IfLost.REFUSE ? null : files.recover();
             if (pair == null) {
@@ -72,6 +84,19 @@ public final class DeviceKey implements Signatures {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND, "Cannot open the device key in " + directory + ": " + e.getMessage(), e);
         }
+    }
+
+    private static KeyPair parse(byte[] encoded, Path directory) {
+        KeyPair pair = DeviceKeyFiles.parse(encoded);
+        if (pair == null) {
+            throw lost(directory);
+        }
+        return pair;
+    }
+
+    /** Before Java 22, jlink can leave out the elliptic curves. Parsing the key makes the opening report that. */
+    private static boolean mayLackCurves() {
+        return List.of("17", "18", "19", "20", "21").contains(System.getProperty("java.specification.version", ""));
     }
 
     private static IbidException lost(Path directory) {
@@ -99,14 +124,15 @@ public final class DeviceKey implements Signatures {
         return publicPoint.clone();
     }
 
+    /** The first call parses the key, and so loads the JDK's elliptic curves. */
     public KeyPair pair() {
-        return pair;
+        return pair.get();
     }
 
     @Override
     public byte[] sign(byte[] message) {
         try {
-            return P256Signatures.sign(pair.getPrivate(), message);
+            return P256Signatures.sign(pair().getPrivate(), message);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("the device key cannot sign: " + e.getMessage(), e);
         }
@@ -116,7 +142,7 @@ public final class DeviceKey implements Signatures {
     public boolean isSigned(PeerKey signer, byte[] message, byte[] signature) {
         try {
             return P256Signatures.verify(
-                    PublicPoint.key(signer.bytes(), (ECPublicKey) pair.getPublic()), message, signature);
+                    PublicPoint.key(signer.bytes(), (ECPublicKey) pair().getPublic()), message, signature);
         } catch (GeneralSecurityException | IbidException e) {
             return false; // neither a key nor a signature that anybody could have made
         }

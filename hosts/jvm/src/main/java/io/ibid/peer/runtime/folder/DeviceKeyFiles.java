@@ -75,6 +75,22 @@ final class DeviceKeyFiles {
         return FILES.stream().noneMatch(name -> Files.exists(directory.resolve(name)));
     }
 
+    /** Returns the public key followed by the private one, or null unless the files agree on both. */
+    byte @Nullable [] readIfIntact() throws IOException {
+        byte[] copy = read(COPY_FILE);
+        return copy.length > PUBLIC_BYTES && Arrays.equals(copy, joined(read(PUBLIC_FILE), read(PRIVATE_FILE)))
+                ? copy
+                : null;
+    }
+
+    /** Parses a public key that is followed by its private key. Returns null if either is damaged. */
+    static @Nullable KeyPair parse(byte[] both) {
+        int split = Math.min(PUBLIC_BYTES, both.length);
+        ECPublicKey publicKey = parsePublic(Arrays.copyOf(both, split));
+        ECPrivateKey privateKey = parsePrivate(Arrays.copyOfRange(both, split, both.length));
+        return publicKey == null || privateKey == null ? null : new KeyPair(publicKey, privateKey);
+    }
+
     /**
      * Returns the key pair, and rewrites the files that do not hold it. Returns null if no intact private key is left.
      */
@@ -84,9 +100,7 @@ final class DeviceKeyFiles {
         byte[] privateBytes = read(PRIVATE_FILE);
         byte[] copy = read(COPY_FILE);
         if (Arrays.equals(copy, joined(publicBytes, privateBytes))) {
-            ECPublicKey publicKey = parsePublic(publicBytes);
-            ECPrivateKey privateKey = parsePrivate(privateBytes);
-            return publicKey == null || privateKey == null ? null : new KeyPair(publicKey, privateKey);
+            return parse(copy);
         }
         int split = Math.min(PUBLIC_BYTES, copy.length);
         KeyPair pair = choose(

@@ -12,6 +12,7 @@ import io.ibid.core.sync.status.SyncFacts;
 import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.Discovery;
+import io.ibid.peer.platform.OnFirstUse;
 import io.ibid.peer.radio.RadioContext;
 import io.ibid.peer.radio.RadioMode;
 import io.ibid.peer.radio.RadioTransport;
@@ -40,6 +41,7 @@ import io.ibid.runtime.sync.LanStatus;
 import io.ibid.runtime.sync.SyncState;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -67,6 +69,9 @@ public final class SyncControl implements SyncState {
         CLOSED
     }
 
+    /** The transports that find their remote peers themselves. */
+    private record Nearby(Lan lan, Map<RadioKind, RadioTransport> radios) {}
+
     private final Database database;
     private final Loop loop;
     private final Transport transport;
@@ -74,8 +79,9 @@ public final class SyncControl implements SyncState {
     private final ConnectionGate gate;
     private final Supplier<IbidException> closedError;
     private final Runnable onStart;
-    private final Lan lan;
-    private final Map<RadioKind, RadioTransport> radios = new EnumMap<>(RadioKind.class);
+    private final OnFirstUse<Nearby> nearby;
+    private volatile Consumer<LanStatus.State> lanListener = state -> {};
+    private volatile Consumer<RadioStatus> radioListener = radio -> {};
     private final SyncStatus status;
     private final UpstreamReport upstream;
     /** The open ports by address; empty unless sync is active. */
@@ -92,7 +98,7 @@ public final class SyncControl implements SyncState {
             Transport transport,
             Dialling dialling,
             ConnectionGate gate,
-            LanSetup lanSetup,
+            Supplier<LanSetup> lanSetup,
             Supplier<IbidException> closedError,
             Runnable onStart) {
         this.database = database;
@@ -102,17 +108,7 @@ public final class SyncControl implements SyncState {
         this.gate = gate;
         this.closedError = closedError;
         this.onStart = onStart;
-        this.lan = new Lan(lanSetup, database, loop, transport, this::listen);
-        RadioContext context = new RadioContext(
-                database,
-                loop,
-                new SystemClock(),
-                timers,
-                transport,
-                link -> gate.admit(link, database.sync()::accept));
-        for (RadioKind kind : RadioKind.values()) {
-            radios.put(kind, new RadioTransport(kind, context, lan::membership));
-        }
+        this.nearby = new OnFirstUse<>(() -> newNearby(lanSetup.get(), timers));
         this.status = database.sync().status();
         this.upstream = new UpstreamReport(database, this::facts);
         dialling.whenChanged(() -> transport.setConfiguredAddresses(dialling.addresses()));
@@ -121,10 +117,39 @@ public final class SyncControl implements SyncState {
         transport.whenHandshakeFails((address, failure) -> database.sync().reportRejection(address, null, failure));
     }
 
+    private Nearby newNearby(LanSetup setup, Timers timers) {
+        Lan lan = new Lan(setup, database, loop, transport, this::listen);
+        lan.whenStateChanges(state -> lanListener.accept(state));
+        RadioContext context = new RadioContext(
+                database,
+                loop,
+                new SystemClock(),
+                timers,
+                transport,
+                link -> gate.admit(link, database.sync()::accept));
+        Map<RadioKind, RadioTransport> radios = new EnumMap<>(RadioKind.class);
+        for (RadioKind kind : RadioKind.values()) {
+            RadioTransport radio = new RadioTransport(kind, context, lan::membership);
+            radio.whenConditionChanges(condition -> radioListener.accept(condition));
+            radios.put(kind, radio);
+        }
+        return new Nearby(lan, radios);
+    }
+
+    private Lan lan() {
+        return nearby.get().lan();
+    }
+
+    private Collection<RadioTransport> radios() {
+        return nearby.get().radios().values();
+    }
+
     /** Discovery and radios announce themselves with the credential's secrets. */
     private void onCredentialChanged() {
-        lan.wakeUp();
-        radios.values().forEach(RadioTransport::wakeUp);
+        nearby.ifCreated(created -> {
+            created.lan().wakeUp();
+            created.radios().values().forEach(RadioTransport::wakeUp);
+        });
     }
 
     /** See {@link SyncStatus#hasArrived}. */
@@ -313,8 +338,8 @@ public final class SyncControl implements SyncState {
         phase = Phase.ACTIVE;
         configure(addresses);
         dial();
-        lan.start();
-        radios.values().forEach(RadioTransport::start);
+        lan().start();
+        radios().forEach(RadioTransport::start);
     }
 
     /**
@@ -372,8 +397,8 @@ public final class SyncControl implements SyncState {
 
     /** Allows links between discovered peers only within this group. Configured addresses ignore it. */
     public void setSyncGroup(long group) {
-        lan.setSyncGroup(group);
-        radios.values().forEach(RadioTransport::reconcile);
+        lan().setSyncGroup(group);
+        radios().forEach(RadioTransport::reconcile);
     }
 
     /**
@@ -381,24 +406,29 @@ public final class SyncControl implements SyncState {
      * {@code LISTED_PEERS}.
      */
     public void configureLan(LanMode mode, long syncGroup) {
-        lan.configure(mode, syncGroup);
-        radios.values().forEach(RadioTransport::reconcile);
+        lan().configure(mode, syncGroup);
+        radios().forEach(RadioTransport::reconcile);
     }
 
     /** Replaces mDNS with a discovery of the application's own. Open links stay. */
     public void setDiscovery(Discovery.Platform platform) {
-        lan.setDiscovery(platform);
+        lan().setDiscovery(platform);
     }
 
     /** Returns the state of the LAN. Any thread; does not block. */
     @Override
     public LanStatus lanStatus() {
-        return lan.status();
+        return lan().status();
     }
 
     /** Sets the listener for changes of the LAN's state. It must not block. */
     public void whenLanStateChanges(Consumer<LanStatus.State> listener) {
-        lan.whenStateChanges(listener);
+        lanListener = listener;
+    }
+
+    /** Sets the listener for changes of any radio's state or problems. It must not block. */
+    public void whenRadioConditionChanges(Consumer<RadioStatus> listener) {
+        radioListener = listener;
     }
 
     /** Gives this database a Bluetooth driver of its own; null returns to the platform's. */
@@ -412,13 +442,13 @@ public final class SyncControl implements SyncState {
     }
 
     public RadioTransport radio(RadioKind kind) {
-        return Objects.requireNonNull(radios.get(kind));
+        return Objects.requireNonNull(nearby.get().radios().get(kind));
     }
 
     /** Returns one status for each kind of radio. Any thread; does not block. */
     @Override
     public List<RadioStatus> radioStatuses() {
-        return radios.values().stream().map(RadioTransport::status).toList();
+        return radios().stream().map(RadioTransport::status).toList();
     }
 
     private static void trying(Runnable attempt, Consumer<RuntimeException> failed) {
@@ -477,10 +507,10 @@ public final class SyncControl implements SyncState {
     public synchronized void stop() {
         if (phase == Phase.ACTIVE) {
             phase = Phase.STOPPED;
-            lan.stop();
+            lan().stop();
             closeListeners();
             onLoop(dialling::stop);
-            radios.values().forEach(RadioTransport::stop);
+            radios().forEach(RadioTransport::stop);
             configure(List.of());
         }
     }
@@ -516,15 +546,17 @@ public final class SyncControl implements SyncState {
     /** Applies changed system parameters to the sessions before it returns. */
     public void parametersChanged() {
         onLoop(database::parametersChanged);
-        lan.reconcile();
-        radios.values().forEach(RadioTransport::reconcile);
+        nearby.ifCreated(created -> {
+            created.lan().reconcile();
+            created.radios().values().forEach(RadioTransport::reconcile);
+        });
     }
 
     /** Dials without backoff, probes the open links, and restarts discovery. No effect while inactive. */
     public synchronized void reconnect() {
         if (phase == Phase.ACTIVE) {
             loop.execute(dialling::reconnect);
-            lan.restartDiscovery();
+            lan().restartDiscovery();
         }
     }
 

@@ -2,6 +2,7 @@ package io.ibid.peer.transport.tls;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.platform.Hex;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
@@ -16,6 +17,7 @@ import java.security.spec.ECPublicKeySpec;
 import java.security.spec.EllipticCurve;
 import java.util.Arrays;
 import javax.crypto.KeyAgreement;
+import org.jspecify.annotations.Nullable;
 
 /** Public keys on the curve P-256 as the 33 bytes that name a peer: SEC 1, compressed. */
 public final class PublicPoint {
@@ -24,12 +26,45 @@ public final class PublicPoint {
 
     private static final int COORDINATE_BYTES = BYTES - 1;
 
+    /** The DER that precedes the two coordinates in the X.509 encoding of a key. */
+    private static final byte[] X509_HEADER = Hex.parse("3059301306072a8648ce3d020106082a8648ce3d03010703420004");
+
+    /** From FIPS 186. The JDK has the same numbers, but only after it has set up all of its curves. */
+    private static final EllipticCurve P256 = curve(
+            "ffffffff00000001000000000000000000000000ffffffffffffffffffffffff",
+            "5ac635d8aa3a93e7b3ebbd55769886bc651d06b0cc53b0f63bce3c3e27d2604b");
+
     private PublicPoint() {}
 
+    private static EllipticCurve curve(String prime, String b) {
+        BigInteger p = new BigInteger(1, Hex.parse(prime));
+        return new EllipticCurve(new ECFieldFp(p), p.subtract(BigInteger.valueOf(3)), new BigInteger(1, Hex.parse(b)));
+    }
+
+    /**
+     * Returns the point of the X.509 key with which the bytes begin, or null unless that is a point of the curve. It
+     * needs no security provider.
+     */
+    public static byte @Nullable [] ofEncoded(byte[] bytes) {
+        int xAt = X509_HEADER.length;
+        int yAt = xAt + COORDINATE_BYTES;
+        if (bytes.length < yAt + COORDINATE_BYTES || !Arrays.equals(X509_HEADER, Arrays.copyOf(bytes, xAt))) {
+            return null;
+        }
+        ECPoint w = new ECPoint(
+                new BigInteger(1, Arrays.copyOfRange(bytes, xAt, yAt)),
+                new BigInteger(1, Arrays.copyOfRange(bytes, yAt, yAt + COORDINATE_BYTES)));
+        return isOnCurve(w, P256) ? compress(w) : null;
+    }
+
     public static byte[] of(ECPublicKey key) {
-        BigInteger x = key.getW().getAffineX();
+        return compress(key.getW());
+    }
+
+    private static byte[] compress(ECPoint w) {
+        BigInteger x = w.getAffineX();
         byte[] point = new byte[BYTES];
-        point[0] = (byte) (key.getW().getAffineY().testBit(0) ? 3 : 2);
+        point[0] = (byte) (w.getAffineY().testBit(0) ? 3 : 2);
         byte[] digits = x.toByteArray();
         int length = Math.min(digits.length, COORDINATE_BYTES);
         System.arraycopy(digits, digits.length - length, point, point.length - length, length);
@@ -76,8 +111,10 @@ public final class PublicPoint {
      * Returns whether the key is a point of its curve, which a key with a flipped bit is not. Takes a few microseconds.
      */
     public static boolean isOnCurve(ECPublicKey key) {
-        EllipticCurve curve = key.getParams().getCurve();
-        ECPoint w = key.getW();
+        return isOnCurve(key.getW(), key.getParams().getCurve());
+    }
+
+    private static boolean isOnCurve(ECPoint w, EllipticCurve curve) {
         return w.getAffineY().pow(2).mod(prime(curve)).equals(ySquared(curve, w.getAffineX()));
     }
 

@@ -43,7 +43,8 @@ class SharedKeyTest {
     }
 
     private Transport transport(KeyPair device, @Nullable String shared) {
-        Transport made = new Transport(loop, loop, device, "pkTest", shared == null ? null : SharedKey.parse(shared));
+        Transport made =
+                new Transport(loop, loop, () -> device, "pkTest", shared == null ? null : SharedKey.parse(shared));
         transports.add(made);
         return made;
     }
