@@ -114,6 +114,7 @@
     <robolectric.instrumentation>i7</robolectric.instrumentation>
     <rocksdb>11.14.0</rocksdb>
     <selenium>4.55.0</selenium>
+    <tika>4.2.0</tika>
     <slf4j>2.0.20</slf4j>
     <snappy>1.1.10.13</snappy>
     <spotbugs>4.10.5</spotbugs>
@@ -197,6 +198,15 @@
         <groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${pgjdbc}</version>
         <!-- Only annotations, which the driver does not need at run time. -->
         <exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></exclusion></exclusions>
+      </dependency>
+      <dependency><groupId>org.apache.tika</groupId><artifactId>tika-encoding-detector-mojibuster</artifactId><version>${tika}</version></dependency>
+      <dependency><groupId>org.apache.tika</groupId><artifactId>tika-ml-junkdetect</artifactId><version>${tika}</version></dependency>
+      <dependency>
+        <groupId>org.apache.tika</groupId><artifactId>tika-core</artifactId><version>${tika}</version>
+        <!-- The detection of encodings needs no Markdown. -->
+        <exclusions>
+          <exclusion><groupId>org.commonmark</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
       </dependency>
       <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>${fastcsv}</version></dependency>
       <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml}</version></dependency>

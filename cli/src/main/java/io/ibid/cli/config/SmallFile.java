@@ -2,6 +2,11 @@ package io.ibid.cli.config;
 
 import static io.ibid.server.threshold.OperationsThreshold.CONFIG_FILE_BYTES;
 
+import java.nio.charset.Charset;
+import java.nio.ByteBuffer;
+import java.io.PrintWriter;
+import io.ibid.cli.terminal.Console;
+import io.ibid.transfer.file.TextEncoding;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +18,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
-/** Reads a text file of bounded size: UTF-8, or the encoding that its byte order mark names. */
+/** Reads a text file of bounded size. */
 public final class SmallFile {
     /**
      * Matches one base64 value as {@code openssl} and {@code base64} wrap it: full lines of 64 or 76 characters, then a
@@ -21,6 +26,10 @@ public final class SmallFile {
      */
     private static final Pattern WRAPPED_BASE64 = Pattern.compile(
             "(?m)^(?:(?:[A-Za-z0-9+/]{64}\\R){1,64}+[A-Za-z0-9+/=]{4,63}|(?:[A-Za-z0-9+/]{76}\\R){1,64}+[A-Za-z0-9+/=]{4,75})$");
+
+    /** Matches a text in quotes, which keeps its spaces, or else one space of any kind. */
+    private static final Pattern QUOTED_OR_SPACE =
+            Pattern.compile("(\"[^\"\r\n]*\"|'[^'\r\n]*'|`[^`\r\n]*`)|\\p{Zs}");
 
     private SmallFile() {}
 
@@ -35,7 +44,25 @@ public final class SmallFile {
                 .toList();
     }
 
+    /** Reads UTF-8, or the encoding that the byte order mark names. The encoding of a secret is never guessed. */
     public static String read(Path file) throws IOException {
+        return decode(bytes(file));
+    }
+
+    /** Reads YAML or a schema as an editor has saved it, also with the no-break spaces of text from a web page. */
+    static String readEdited(Path file) throws IOException {
+        byte[] bytes = bytes(file);
+        Charset encoding = TextEncoding.of(bytes, /* isWhole= */ true);
+        String text = encoding.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+        // The warning shows no word of the file, since that may be a secret.
+        TextEncoding.warning(file.toString(), encoding, "")
+                .ifPresent(guess -> Console.warning(new PrintWriter(System.err, true), guess + "; save it as UTF-8"));
+        return QUOTED_OR_SPACE
+                .matcher(text.replaceFirst("^\uFEFF", ""))
+                .replaceAll(found -> found.group(1) == null ? " " : "$1");
+    }
+
+    private static byte[] bytes(Path file) throws IOException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(CONFIG_FILE_BYTES.intValue() + 1);
@@ -43,7 +70,7 @@ public final class SmallFile {
         if (CONFIG_FILE_BYTES.isExceededBy(bytes.length)) {
             throw new IOException("it is larger than " + CONFIG_FILE_BYTES.value() + " bytes");
         }
-        return decode(bytes);
+        return bytes;
     }
 
     public static String decode(byte[] bytes) throws IOException {

@@ -31,7 +31,7 @@ public record SystemParameter(String name, Value value) {
                                 && environment.containsKey(parameter.variable()));
     }
 
-    /** Reads the value as JSON where it is JSON, and otherwise as text. */
+    /** Reads the value as JSON where it is JSON, and otherwise as text. A boolean may have capitals, as in YAML. */
     public static final class Converter implements ITypeConverter<SystemParameter> {
         @Override
         public SystemParameter convert(String text) {
@@ -51,7 +51,7 @@ public record SystemParameter(String name, Value value) {
 
         private static Value parse(String text) {
             try {
-                return Json.parse(text);
+                return Json.parse(text.matches("(?i)true|false") ? text.toLowerCase(Locale.ROOT) : text);
             } catch (MalformedException notJson) {
                 return Value.of(text);
             }

@@ -79,7 +79,7 @@ public final class YamlFile {
 
     private <T> T read(T empty, Function<MappingNode, T> reader) {
         try {
-            Node root = compose(SmallFile.read(file)).orElse(null);
+            Node root = compose(SmallFile.readEdited(file)).orElse(null);
             if (root instanceof MappingNode mapping) {
                 return reader.apply(mapping);
             }

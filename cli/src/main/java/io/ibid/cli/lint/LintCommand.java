@@ -1,5 +1,6 @@
 package io.ibid.cli.lint;
 
+import io.ibid.transfer.file.TextEncoding;
 import io.ibid.cli.config.SchemaFile;
 import io.ibid.cli.lint.LintFinding.Severity;
 import io.ibid.core.query.plan.StatementOptions;
@@ -8,7 +9,6 @@ import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.FileErrors;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -135,13 +135,11 @@ public final class LintCommand implements Callable<Integer> {
                         || (Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS) && !FOREIGN_FOLDERS.contains(name)));
     }
 
-    /** The byte order mark names the encoding. A comment in a legacy encoding does no harm, so malformed bytes pass. */
+    /** A comment in an unknown encoding does no harm, so malformed bytes pass. */
     private static String read(Path file) {
         try {
             byte[] bytes = Files.readAllBytes(file);
-            return bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe
-                    ? new String(bytes, StandardCharsets.UTF_16)
-                    : new String(bytes, StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "");
+            return new String(bytes, TextEncoding.of(bytes, /* isWhole= */ true)).replaceFirst("^\uFEFF", "");
         } catch (IOException unreadable) {
             throw CommandFailure.failure("cannot read " + file + ": " + FileErrors.reason(unreadable));
         }

@@ -4,7 +4,7 @@ import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.FullScreen;
-import io.ibid.transfer.file.TextReader;
+import io.ibid.transfer.file.DamageCheck;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
@@ -39,6 +39,6 @@ public final class Shell {
     public static int script(
             InputStream in, PrintWriter out, PrintWriter err, StatementClient client, OutputFormat format) {
         StreamScreen screen = new StreamScreen(out, err, Console.columns());
-        return new Script(TextReader.ofUnicode(in, "the input"), new Session(client, screen, format)).run();
+        return new Script(DamageCheck.ofUnicode(in, "the input"), new Session(client, screen, format)).run();
     }
 }

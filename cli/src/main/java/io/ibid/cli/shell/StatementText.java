@@ -41,7 +41,7 @@ final class StatementText {
             if (text.charAt(start) == ';') {
                 return new Found(start, codeEnd, text.length());
             }
-            boolean isCode = !Character.isWhitespace(text.charAt(start)) && !scan.isAt("--") && !scan.isAt("/*");
+            boolean isCode = !isSpace(text.charAt(start)) && !scan.isAt("--") && !scan.isAt("/*");
             boolean isClosed = scan.skip();
             codeEnd = isCode ? scan.at : codeEnd;
             if (!isClosed) {
@@ -81,7 +81,7 @@ final class StatementText {
      * Returns the next word after blanks and comments, in upper case, or an empty string if something else comes first.
      */
     private String nextWord() {
-        while (at < text.length() && (Character.isWhitespace(text.charAt(at)) || isAt("--") || isAt("/*"))) {
+        while (at < text.length() && (isSpace(text.charAt(at)) || isAt("--") || isAt("/*"))) {
             skip();
         }
         int start = at;
@@ -145,5 +145,10 @@ final class StatementText {
             at++;
         }
         return false;
+    }
+
+    /** Includes the no-break spaces, as DQL does. */
+    private static boolean isSpace(char character) {
+        return Character.isWhitespace(character) || Character.isSpaceChar(character);
     }
 }

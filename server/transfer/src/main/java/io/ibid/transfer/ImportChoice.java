@@ -1,5 +1,8 @@
 package io.ibid.transfer;
 
+import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.ITypeConverter;
+import io.ibid.transfer.file.TextOptions;
 import io.ibid.transfer.csv.CsvOptions;
 import io.ibid.transfer.csv.DecimalMark;
 import io.ibid.transfer.date.DateOption;
@@ -60,8 +63,14 @@ public final class ImportChoice {
     @Option(
             names = "--encoding",
             paramLabel = "NAME",
+            converter = EncodingName.class,
             description = "The file's encoding, such as windows-1251 or Shift_JIS. Default: detected.")
     private @Nullable Charset encoding;
+
+    @Option(
+            names = "--replace-invalid",
+            description = "Import a damaged file: bytes that are invalid in its encoding become U+FFFD, and warnings name their lines.")
+    private boolean replacesInvalid;
 
     @Option(
             names = "--types",
@@ -109,7 +118,7 @@ public final class ImportChoice {
                 collection,
                 idField,
                 conflict,
-                encoding,
+                new TextOptions(encoding, replacesInvalid),
                 csvOptions(),
                 new JsonOptions(records, keepsWrappers),
                 declarations.stream()
@@ -142,5 +151,18 @@ public final class ImportChoice {
                     "--separator takes one character other than a quote or a line break, or the word tab");
         }
         return text.charAt(0);
+    }
+
+    /** Also accepts the registered name of Mac Roman and its usual spellings, which the JDK lacks. */
+    static final class EncodingName implements ITypeConverter<Charset> {
+        @Override
+        public Charset convert(String name) {
+            try {
+                return Charset.forName(name.replaceFirst("(?i)^mac(intosh|[-_ ]?roman)?$", "x-MacRoman"));
+            } catch (IllegalArgumentException unknown) {
+                throw new TypeConversionException(
+                        "there is no encoding " + name + "; examples are UTF-8, windows-1252, macintosh and Shift_JIS");
+            }
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.transfer;
 
+import io.ibid.transfer.file.TextOptions;
 import io.ibid.transfer.csv.CsvOptions;
 import io.ibid.transfer.date.DateOption;
 import io.ibid.transfer.json.JsonOptions;
@@ -14,14 +15,13 @@ import org.jspecify.annotations.Nullable;
  * @param collection the target collection; only an archive needs none
  * @param idField the column or field whose value becomes the {@code _id}; null to use {@code _id} itself, or to
  *     generate ids
- * @param encoding null to detect it
  * @param attachments the folder with the contents of the attachments, or null
  */
 public record ImportOptions(
         @Nullable String collection,
         @Nullable String idField,
         Conflict conflict,
-        @Nullable Charset encoding,
+        TextOptions text,
         CsvOptions csv,
         JsonOptions json,
         List<Declarations.Declaration> declarations,
@@ -36,7 +36,7 @@ public record ImportOptions(
             @Nullable Charset encoding,
             CsvOptions csv,
             JsonOptions json) {
-        this(collection, idField, conflict, encoding, csv, json, List.of(), List.of(), null);
+        this(collection, idField, conflict, new TextOptions(encoding, /* replacesInvalid= */ false), csv, json, List.of(), List.of(), null);
     }
 
     /** What happens to a document whose id already exists. The command line accepts the names in lower case. */

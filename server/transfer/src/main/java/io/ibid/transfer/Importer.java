@@ -78,7 +78,7 @@ public final class Importer {
      */
     public String run(Supplier<? extends DatabaseClient> database) {
         long startedNs = System.nanoTime();
-        try (InputFile file = InputFile.open(content, isEncrypted, name, options.encoding(), warnings)) {
+        try (InputFile file = InputFile.open(content, isEncrypted, name, options.text(), warnings)) {
             EntrySource source = validateFor(database, file);
             BatchWriter writer =
                     new BatchWriter(database.get(), file, options.conflict(), new RecordIds(file, recordPath));
@@ -98,7 +98,7 @@ public final class Importer {
      * documents.
      */
     public List<String> dryRun() {
-        try (InputFile file = InputFile.open(content, isEncrypted, name, options.encoding(), warnings)) {
+        try (InputFile file = InputFile.open(content, isEncrypted, name, options.text(), warnings)) {
             Validation validation = new Validation(file, warnings, Optional::empty);
             EntrySource source = validate(file, () -> detect(file), validation, warnings);
             List<String> lines = new ArrayList<>();

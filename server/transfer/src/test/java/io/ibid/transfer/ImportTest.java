@@ -3,6 +3,9 @@ package io.ibid.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import java.nio.charset.StandardCharsets;
+import picocli.CommandLine;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.csv.CsvOptions;
@@ -130,6 +133,55 @@ class ImportTest {
         assertWarning(encoding.name().startsWith("UTF") ? null : "windows-1252, which gives 'Café'");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', textBlock = """
+            x-MacRoman   ¦ René,Genève
+            x-MacRoman   ¦ Chloë,Paris
+            windows-1252 ¦ René,Genève
+            windows-1252 ¦ Chloë,Paris
+            windows-1252 ¦ Müller,Köln
+            windows-1252 ¦ crème brûlée,£5
+            windows-1252 ¦ ÉCOLE,Acme®
+            """)
+    void a_western_encoding_is_guessed_with_a_warning(Charset encoding, String row) throws IOException {
+        db.importFile(db.write("f.csv", ("_id,b\n" + row + "\n").getBytes(encoding)), ImportOptions.into(collection));
+        assertThat(stored()).isEqualTo("{'_id':'" + row.replace(",", "','b':'") + "'}");
+        assertWarning("is read as " + encoding);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Škoda", "Ã©", "\uFFFD", "\uD83C\uDFFF"})
+    void valid_utf_8_is_never_taken_for_another_encoding(String text) throws IOException {
+        db.importFile(db.write("f.csv", "_id\n" + text + "\n"), ImportOptions.into(collection));
+        assertThat(stored()).isEqualTo("{'_id':'" + text + "'}");
+        assertWarning(null);
+    }
+
+    @Test
+    void invalid_bytes_are_replaced_only_on_request() throws IOException {
+        byte[] bytes = "_id\nCafé\nTe?\n".getBytes(StandardCharsets.UTF_8);
+        bytes[bytes.length - 2] = (byte) 0x81;
+        Path file = db.write("f.csv", bytes);
+        assertRefused(file, ImportOptions.into(collection), "line 3: the text is not valid UTF-8");
+        assertRefused(file, chosen("--encoding=windows-1252"), "--replace-invalid");
+
+        db.importFile(file, chosen("--replace-invalid"));
+        assertThat(stored()).isEqualTo("{'_id':'Café'} {'_id':'Te\uFFFD'}");
+        assertWarning("f.csv, line 3: the text is not valid UTF-8, and is imported with U+FFFD");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"macintosh", "mac-roman", "MacRoman"})
+    void mac_roman_has_its_usual_names(String name) {
+        assertThat(chosen("--encoding=" + name).text().encoding()).hasToString("x-MacRoman");
+    }
+
+    private ImportOptions chosen(String option) {
+        ImportChoice choice = new ImportChoice();
+        new CommandLine(choice).setCaseInsensitiveEnumValuesAllowed(true).parseArgs("--collection", collection, option);
+        return choice.options(null);
+    }
+
     @Test
     void an_encoding_that_cannot_be_told_is_asked_for() throws IOException {
         Charset cyrillic = Charset.forName("windows-1251");
@@ -151,6 +203,8 @@ class ImportTest {
     @CsvSource(delimiter = '¦', quoteCharacter = '§', textBlock = """
             f.csv   ¦ 'a,b',c~'x''y','1~2'                      ¦ {'a,b':'x\\'y','c':'1\\n2'} ¦
             f.csv   ¦ a,b,c~,'',' z '                           ¦ {'b':'','c':' z '} ¦
+            f.csv   ¦ a,b,a~1,2,3                               ¦ {'a':1,'a_2':3,'b':2} ¦ line 1: the header repeats 'a', so column 3 is imported as 'a_2'
+            f.csv   ¦ a,a,a_2~1,2,3                             ¦ {'a':1,'a_2':3,'a_3':2} ¦ column 2 is imported as 'a_3'
             f.csv   ¦ ,name~0,Tea                               ¦ {'column_1':0,'name':'Tea'} ¦ column 1 has no name
             f.csv   ¦ a,b,c,d,e~TRUE,False,-7,1e3,2022-09-17    ¦ {'a':true,'b':false,'c':-7,'d':1000.0,'e':'2022-09-17'} ¦
             f.csv   ¦ a,b,c,d~+7,null,NaN,1e999                 ¦ {'a':'+7','b':'null','c':'NaN','d':'1e999'} ¦
@@ -224,7 +278,6 @@ class ImportTest {
             f.csv   ¦ price~1,5~2,5                    ¦ f.csv, line 2: here are 2 cells
             f.csv   ¦ a~'1~2~3'~'4                     ¦ f.csv, line 5: Unclosed quoted field
             f.csv   ¦ a,b~1,2~'x'y,3                   ¦ f.csv, line 3:
-            f.csv   ¦ a,b,a~1,2,3                      ¦ f.csv, line 1: the header names a twice
             f.csv   ¦ a;b~x;1.200                      ¦ --decimal point or --decimal comma
             f.csv   ¦ §§                               ¦ f.csv is empty
             f.xlsx  ¦ x                                ¦ save the sheet as CSV

@@ -119,6 +119,7 @@ paths:
         - {name: dates, in: query, description: 'The columns whose dates become ISO 8601, such as `ordered, delivered:dmy, seen@UTC`.', schema: {type: string}}
         - {name: dry-run, in: query, description: 'Report what was detected, and write nothing.', schema: {type: boolean}}
         - {name: encoding, in: query, schema: {type: string}}
+        - {name: replace-invalid, in: query, description: 'Replace the bytes that are invalid in the encoding by U+FFFD.', schema: {type: boolean}}
         - {name: types, in: query, description: 'CSV: read numbers, booleans and JSON in cells.', schema: {type: boolean}}
         - {name: separator, in: query, description: 'CSV: one character, or `tab`.', schema: {type: string}}
         - {name: header-line, in: query, description: 'CSV: the line that names the fields.', schema: {type: integer, minimum: 1}}

@@ -1,31 +1,48 @@
 package io.ibid.transfer.csv;
 
+import java.util.stream.IntStream;
+import java.util.HashMap;
+import java.util.Map;
+import io.ibid.transfer.file.Warnings;
 import io.ibid.transfer.file.InputFile;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The field names of a table's columns. A column without a name is called {@code column_N}. */
+/** The field names of a table's columns. A column without a name is called {@code column_N}, and the second {@code unit} is {@code unit_2}. */
 final class CsvHeader {
     private final InputFile file;
     private final CsvRow row;
     private final List<String> names = new ArrayList<>();
 
-    CsvHeader(InputFile file, CsvRow row) {
+    CsvHeader(InputFile file, CsvRow row, Warnings warnings) {
         this.file = file;
         this.row = row;
-        Set<String> seen = new HashSet<>();
-        for (int column = 0; column < row.width(); column++) {
-            CsvRow.Cell cell = row.cells().get(column);
-            String name = isNameless(column)
-                    ? "column_" + (column + 1)
-                    : CellText.unprotect(cell.isQuoted() ? cell.text() : CellText.trim(cell.text()));
-            if (!seen.add(name)) {
-                throw file.failure(row.line(), "the header names " + name + " twice");
+        List<String> written =
+                IntStream.range(0, row.width()).mapToObj(this::writtenName).toList();
+        Set<String> taken = new HashSet<>(written);
+        Map<String, Integer> lastNumbers = new HashMap<>();
+        for (String name : written) {
+            String distinct = name;
+            if (lastNumbers.putIfAbsent(name, 1) != null) {
+                do {
+                    distinct = name + "_" + lastNumbers.merge(name, 1, Integer::sum);
+                } while (!taken.add(distinct));
+                warnings.add(file.at(
+                        row.line(),
+                        "the header repeats " + Warnings.quote(name) + ", so column " + (names.size() + 1)
+                                + " is imported as " + Warnings.quote(distinct)));
             }
-            names.add(name);
+            names.add(distinct);
         }
+    }
+
+    private String writtenName(int column) {
+        CsvRow.Cell cell = row.cells().get(column);
+        return isNameless(column)
+                ? "column_" + (column + 1)
+                : CellText.unprotect(cell.isQuoted() ? cell.text() : CellText.trim(cell.text()));
     }
 
     /** Returns whether a row has a cell for each name of a header, and no value beyond the header's columns. */

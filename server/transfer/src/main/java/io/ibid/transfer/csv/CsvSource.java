@@ -57,7 +57,7 @@ public final class CsvSource implements EntrySource {
             if (CellText.isNumber(row.firstText())) {
                 warnings.add(file.at(row.line(), "this line is taken as the header, though it begins with a number"));
             }
-            return new CsvHeader(file, row);
+            return new CsvHeader(file, row, warnings);
         }
     }
 

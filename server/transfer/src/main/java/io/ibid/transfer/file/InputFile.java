@@ -22,9 +22,6 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.function.LongConsumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A file to import, as text that can be read several times. It is decompressed and decoded as it is read. A pipe is
@@ -50,13 +47,16 @@ public final class InputFile implements AutoCloseable {
     private final boolean isCopy;
     private final long size;
     private final boolean isGzip;
+    private final TextOptions options;
+    private final Warnings warnings;
     private final Charset encoding;
     private final String sample;
     private final boolean isSampleWhole;
+    private long lastDamagedLine;
     private LongConsumer progress = position -> {};
     private ParseBudget recordBudget = ParseBudget.unlimited();
 
-    private InputFile(FileName name, SealedFile content, boolean isCopy, @Nullable Charset given, Warnings warnings)
+    private InputFile(FileName name, SealedFile content, boolean isCopy, TextOptions options, Warnings warnings)
             throws IOException {
         this.name = name;
         this.content = content;
@@ -71,14 +71,14 @@ public final class InputFile implements AutoCloseable {
         }
         rejectBinary(start);
         this.isSampleWhole = !IMPORT_SAMPLE_BYTES.isReachedBy(start.length);
-        this.encoding = given == null ? Encodings.ofSample(start, isSampleWhole) : given;
+        this.options = options;
+        this.warnings = warnings;
+        Charset given = options.encoding();
+        this.encoding = given == null ? TextEncoding.of(start, isSampleWhole) : given;
         this.sample = new String(start, encoding).replaceFirst("^\uFEFF", "");
-        if (given == null && encoding.equals(Encodings.WESTERN)) {
-            Matcher word =
-                    Pattern.compile("\\w{0,20}[^\\x00-\\x7F]\\p{L}{0,20}").matcher(sample);
-            warnings.add(name + " is not UTF-8, and is read as " + encoding
-                    + (word.find() ? ", which gives " + Warnings.quote(word.group()) : "")
-                    + "; --encoding names another encoding");
+        if (given == null) {
+            TextEncoding.warning(name.toString(), encoding, sample)
+                    .ifPresent(guess -> warnings.add(guess + "; --encoding names another encoding"));
         }
     }
 
@@ -87,41 +87,40 @@ public final class InputFile implements AutoCloseable {
      *
      * @param content has the path {@code -} for stdin
      * @param encryptsCopy whether the copy of a pipe is encrypted
-     * @param encoding null to detect it
      */
     public static InputFile open(
-            SealedFile content, boolean encryptsCopy, FileName name, @Nullable Charset encoding, Warnings warnings) {
+            SealedFile content, boolean encryptsCopy, FileName name, TextOptions options, Warnings warnings) {
         Path file = content.path();
         if (Files.isDirectory(file)) {
             throw CommandFailure.failure(file + " is a folder");
         }
         try {
             if (file.toString().equals("-")) {
-                return copyOf(System.in, encryptsCopy, new FileName("stdin"), encoding, warnings);
+                return copyOf(System.in, encryptsCopy, new FileName("stdin"), options, warnings);
             }
             // On some systems, a second open of /dev/stdin continues where the first one has stopped.
             if (Files.isRegularFile(file) && !file.startsWith("/dev/stdin") && !file.startsWith("/dev/fd")) {
-                return new InputFile(name, content, false, encoding, warnings);
+                return new InputFile(name, content, false, options, warnings);
             }
             try (InputStream pipe = Files.newInputStream(file)) {
-                return copyOf(pipe, encryptsCopy, name, encoding, warnings);
+                return copyOf(pipe, encryptsCopy, name, options, warnings);
             }
         } catch (NoSuchFileException missing) {
             throw CommandFailure.failure("there is no file " + missing.getFile());
         } catch (IOException unreadable) {
-            throw TextReader.unreadable(file.toString(), unreadable);
+            throw DamageCheck.unreadable(file.toString(), unreadable);
         }
     }
 
     private static InputFile copyOf(
-            InputStream pipe, boolean isEncrypted, FileName name, @Nullable Charset encoding, Warnings warnings)
+            InputStream pipe, boolean isEncrypted, FileName name, TextOptions options, Warnings warnings)
             throws IOException {
         SealedFile copy = SealedFile.temporary(Files.createTempFile("ibid-import-", null), isEncrypted);
         try {
             try (OutputStream out = copy.write()) {
                 pipe.transferTo(out);
             }
-            return new InputFile(name, copy, true, encoding, warnings);
+            return new InputFile(name, copy, true, options, warnings);
         } catch (IOException | RuntimeException failure) {
             FileOperations.discard(copy.path());
             throw failure;
@@ -158,10 +157,23 @@ public final class InputFile implements AutoCloseable {
     /** Opens the text at its beginning. Its reads fail with a {@link CommandFailure}. */
     public Reader openText() {
         try {
-            String remedy = "save the file as UTF-8, or name its encoding, such as --encoding windows-1252";
-            return new TextReader(openBytes(), encoding, name.toString(), remedy);
+            return new DamageCheck(openBytes(), encoding, name.toString(), this::onDamagedLine);
         } catch (IOException unreadable) {
-            throw TextReader.unreadable(name.toString(), unreadable);
+            throw DamageCheck.unreadable(name.toString(), unreadable);
+        }
+    }
+
+    private void onDamagedLine(long line) {
+        String problem = "the text is not valid " + encoding;
+        if (!options.replacesInvalid()) {
+            throw failure(
+                    line,
+                    problem + "; if the file has another encoding, name it, such as --encoding Shift_JIS;"
+                            + " if it is damaged, --replace-invalid imports the rest");
+        }
+        if (line > lastDamagedLine) { // the file is read several times
+            lastDamagedLine = line;
+            warnings.add(at(line, problem + ", and is imported with U+FFFD for the invalid bytes"));
         }
     }
 
@@ -180,7 +192,7 @@ public final class InputFile implements AutoCloseable {
                 InputStream in = isGzip ? new GzipMembers(stored, 1 << 16) : stored) {
             in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
         } catch (IOException unreadable) {
-            throw TextReader.unreadable(name.toString(), unreadable);
+            throw DamageCheck.unreadable(name.toString(), unreadable);
         }
         return digest.digest();
     }

@@ -52,7 +52,7 @@ final class Lexer {
         int length = text.length();
         while (at < length) {
             char c = text.charAt(at);
-            if (c == ' ' || (c >= '\t' && c <= '\r')) {
+            if (c == ' ' || (c >= '\t' && c <= '\r') || (c > '~' && Character.isSpaceChar(c))) {
                 at++;
             } else if (c == '-' && charAt(at + 1) == '-') {
                 if (charAt(at + 2) == '+' && directiveCounts()) {

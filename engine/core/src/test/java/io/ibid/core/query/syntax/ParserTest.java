@@ -31,6 +31,12 @@ public class ParserTest {
         }
     }
 
+    @Test
+    void a_no_break_space_separates_tokens() {
+        assertThat(Parser.parseWithoutPlaces("SELECT\u00A0*\u202FFROM\u3000c\u00A0"))
+                .isEqualTo(Parser.parseWithoutPlaces("SELECT * FROM c"));
+    }
+
     public static void assertPrintsAsParsed(String text) {
         Command tree = Parser.parseWithoutPlaces(text);
         String printed = CommandPrinter.print(tree);
