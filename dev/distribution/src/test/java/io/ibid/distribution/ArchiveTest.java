@@ -396,7 +396,7 @@ class ArchiveTest {
         return archive.jars().stream()
                 .filter(jar -> !name(jar)
                         .matches(
-                                "(ibid-(cli|transfer|bluez)|dbus-java|fastcsv|jline|jna|logback|picocli|slf4j-jdk)-.*"))
+                                "(ibid-(cli|transfer|bluez)|commons-secure-xml|dbus-java|fastcsv|jline|jna|logback|picocli|slf4j-jdk|tika)-.*"))
                 .toList();
     }
 
