@@ -177,7 +177,8 @@ public final class Main implements Runnable {
         addHelp(line);
         line.setColorScheme(CommandLine.Help.defaultColorScheme(Console.isColourful() ? Ansi.ON : Ansi.OFF));
         line.setCaseInsensitiveEnumValuesAllowed(true);
-        WrappedHelp.install(line, Math.clamp(Console.columns(), 60, 110));
+        line.setUsageHelpAutoWidth(false);
+        line.setUsageHelpWidth(Math.clamp(Console.columns(), 60, 110));
         line.setExecutionStrategy(Main::execute);
         line.setParameterExceptionHandler(Main::usage);
         line.setExecutionExceptionHandler(Main::failed);

@@ -1,9 +1,10 @@
 package io.ibid.cli.results;
 
-import io.ibid.cli.terminal.CellWidth;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jline.utils.AttributedString;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.message.Printable;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -27,7 +28,7 @@ public final class Cells {
     }
 
     static int width(String text) {
-        return CellWidth.of(text);
+        return new AttributedString(text).columnLength();
     }
 
     /** Returns the text, or as much of it as fits together with an ellipsis. */
@@ -35,7 +36,7 @@ public final class Cells {
         if (text.length() * 2L <= cells || width(text) <= cells) {
             return text;
         }
-        return cells < 1 ? "" : text.substring(0, end(text, 0, cells - 1)) + ELLIPSIS;
+        return cells < 1 ? "" : new AttributedString(text).columnSubSequence(0, cells - 1) + ELLIPSIS;
     }
 
     /** Pads the text with blanks to a width, aligning it to the left or to the right. */
@@ -49,32 +50,11 @@ public final class Cells {
      * last one ends with an ellipsis.
      */
     static List<String> wrap(String text, int cells, int linesMax) {
-        List<String> lines = new ArrayList<>();
-        int start = 0;
-        do {
-            if (lines.size() == linesMax - 1) {
-                lines.add(fit(text.substring(start), cells));
-                break;
-            }
-            int end = Math.max(end(text, start, cells), Math.min(start + 1, text.length()));
-            lines.add(text.substring(start, end));
-            start = end;
-        } while (start < text.length());
-        return lines;
-    }
-
-    /** Returns the end of the longest substring that begins at {@code start} and fits into {@code cells} cells. */
-    private static int end(String text, int start, int cells) {
-        int used = 0;
-        int end = start;
-        while (end < text.length()) {
-            int point = text.codePointAt(end);
-            used += CellWidth.of(point);
-            if (used > cells) {
-                break;
-            }
-            end += Character.charCount(point);
-        }
-        return end;
+        List<AttributedString> lines = new AttributedString(text).columnSplitLength(cells);
+        String rest = lines.stream().skip(linesMax - 1).collect(Collectors.joining());
+        return Stream.concat(
+                        lines.stream().limit(linesMax - 1).map(AttributedString::toString),
+                        lines.size() < linesMax ? Stream.empty() : Stream.of(fit(rest, cells)))
+                .toList();
     }
 }
