@@ -157,19 +157,23 @@ class ConfigurationTest {
     void a_no_break_space_is_a_space_outside_quotes() throws IOException {
         String yaml = "data:~d~\ndevice-name:\n~~'Till~1'~#~front\n".replace('~', '\u00A0');
         Path file = Files.writeString(folder.resolve("a.yaml"), yaml);
-        assertThat(text(parse("peer", "--config", file.toString()), "--device-name")).isEqualTo("Till\u00A01");
+        assertThat(text(parse("peer", "--config", file.toString()), "--device-name"))
+                .isEqualTo("Till\u00A01");
     }
 
     @Test
     void a_file_in_windows_1252_is_read() throws IOException {
-        Path file = Files.writeString(folder.resolve("a.yaml"), "data: d\ndevice-name: Küche\n", StandardCharsets.ISO_8859_1);
-        assertThat(text(parse("peer", "--config", file.toString()), "--device-name")).isEqualTo("Küche");
+        Path file = Files.writeString(
+                folder.resolve("a.yaml"), "data: d\ndevice-name: Küche\n", StandardCharsets.ISO_8859_1);
+        assertThat(text(parse("peer", "--config", file.toString()), "--device-name"))
+                .isEqualTo("Küche");
     }
 
     @Test
     void a_parameter_takes_every_boolean_of_yaml() throws IOException {
         Path file = Files.writeString(folder.resolve("a.yaml"), "data: d\nparameter:\n  dql_strict_mode: TRUE\n");
-        assertThat(text(parse("peer", "--config", file.toString()), "--parameter")).contains("true");
+        assertThat(text(parse("peer", "--config", file.toString()), "--parameter"))
+                .contains("true");
     }
 
     @Test

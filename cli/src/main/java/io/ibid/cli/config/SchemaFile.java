@@ -20,7 +20,8 @@ public final class SchemaFile {
     public static DeclaredSchema read(Path file) {
         DeclaredSchema schema;
         try {
-            schema = Schemas.parse(SmallFile.readEdited(file).replace("\r\n", "\n").replace('\r', '\n'));
+            schema = Schemas.parse(
+                    SmallFile.readEdited(file).replace("\r\n", "\n").replace('\r', '\n'));
         } catch (IOException unreadable) {
             throw CommandFailure.usage("cannot read the schema " + file + ": " + FileErrors.reason(unreadable));
         } catch (IbidException invalid) {

@@ -2,9 +2,6 @@ package io.ibid.cli.config;
 
 import static io.ibid.server.threshold.OperationsThreshold.CONFIG_FILE_BYTES;
 
-import java.nio.charset.Charset;
-import java.nio.ByteBuffer;
-import java.io.PrintWriter;
 import io.ibid.cli.terminal.Console;
 import io.ibid.transfer.file.TextEncoding;
 import java.io.ByteArrayInputStream;
@@ -12,6 +9,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
 import java.io.StringWriter;
+import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,8 +27,7 @@ public final class SmallFile {
             "(?m)^(?:(?:[A-Za-z0-9+/]{64}\\R){1,64}+[A-Za-z0-9+/=]{4,63}|(?:[A-Za-z0-9+/]{76}\\R){1,64}+[A-Za-z0-9+/=]{4,75})$");
 
     /** Matches a text in quotes, which keeps its spaces, or else one space of any kind. */
-    private static final Pattern QUOTED_OR_SPACE =
-            Pattern.compile("(\"[^\"\r\n]*\"|'[^'\r\n]*'|`[^`\r\n]*`)|\\p{Zs}");
+    private static final Pattern QUOTED_OR_SPACE = Pattern.compile("(\"[^\"\r\n]*\"|'[^'\r\n]*'|`[^`\r\n]*`)|\\p{Zs}");
 
     private SmallFile() {}
 
@@ -56,7 +54,7 @@ public final class SmallFile {
         String text = encoding.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
         // The warning shows no word of the file, since that may be a secret.
         TextEncoding.warning(file.toString(), encoding, "")
-                .ifPresent(guess -> Console.warning(new PrintWriter(System.err, true), guess + "; save it as UTF-8"));
+                .ifPresent(guess -> Console.warning(Console.stderr(), guess + "; save it as UTF-8"));
         return QUOTED_OR_SPACE
                 .matcher(text.replaceFirst("^\uFEFF", ""))
                 .replaceAll(found -> found.group(1) == null ? " " : "$1");

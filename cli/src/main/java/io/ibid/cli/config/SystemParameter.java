@@ -3,8 +3,6 @@ package io.ibid.cli.config;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.Parameters;
-import io.ibid.core.value.Json;
-import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.Locale;
@@ -31,7 +29,7 @@ public record SystemParameter(String name, Value value) {
                                 && environment.containsKey(parameter.variable()));
     }
 
-    /** Reads the value as JSON where it is JSON, and otherwise as text. A boolean may have capitals, as in YAML. */
+    /** Reads the value as that of an environment variable. */
     public static final class Converter implements ITypeConverter<SystemParameter> {
         @Override
         public SystemParameter convert(String text) {
@@ -39,7 +37,8 @@ public record SystemParameter(String name, Value value) {
             if (parts.length < 2) {
                 throw new TypeConversionException("expected NAME=VALUE, such as tombstone_ttl_hours=168");
             }
-            SystemParameter parameter = new SystemParameter(parts[0].toLowerCase(Locale.ROOT), parse(parts[1]));
+            SystemParameter parameter =
+                    new SystemParameter(parts[0].toLowerCase(Locale.ROOT), Parameters.parseValue(parts[1]));
             try {
                 Parameters.warnings(toStruct(List.of(parameter)));
             } catch (IbidException rejected) {
@@ -47,14 +46,6 @@ public record SystemParameter(String name, Value value) {
                         .getMessage());
             }
             return parameter;
-        }
-
-        private static Value parse(String text) {
-            try {
-                return Json.parse(text.matches("(?i)true|false") ? text.toLowerCase(Locale.ROOT) : text);
-            } catch (MalformedException notJson) {
-                return Value.of(text);
-            }
         }
     }
 }

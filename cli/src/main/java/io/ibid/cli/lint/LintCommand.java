@@ -1,10 +1,10 @@
 package io.ibid.cli.lint;
 
-import io.ibid.transfer.file.TextEncoding;
 import io.ibid.cli.config.SchemaFile;
 import io.ibid.cli.lint.LintFinding.Severity;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.schema.DeclaredSchema;
+import io.ibid.transfer.file.TextEncoding;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.FileErrors;
 import java.io.IOException;

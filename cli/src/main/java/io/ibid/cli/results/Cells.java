@@ -1,11 +1,11 @@
 package io.ibid.cli.results;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jline.utils.AttributedString;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.message.Printable;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jline.utils.AttributedString;
 
 /**
  * Lays out strings for a terminal. Widths are counted in terminal cells: a character of an East Asian script takes two,

@@ -394,9 +394,10 @@ class ArchiveTest {
     /** The jars that an application gets with ibid-server. */
     private static List<Path> libraries() throws IOException {
         return archive.jars().stream()
-                .filter(jar -> !name(jar)
-                        .matches(
-                                "(ibid-(cli|transfer|bluez)|commons-secure-xml|dbus-java|fastcsv|jline|jna|logback|picocli|slf4j-jdk|tika)-.*"))
+                .filter(
+                        jar -> !name(jar)
+                                .matches(
+                                        "(ibid-(cli|transfer|bluez)|commons-secure-xml|dbus-java|fastcsv|jline|jna|logback|picocli|slf4j-jdk|tika)-.*"))
                 .toList();
     }
 

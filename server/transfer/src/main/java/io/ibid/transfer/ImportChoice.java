@@ -1,11 +1,9 @@
 package io.ibid.transfer;
 
-import picocli.CommandLine.TypeConversionException;
-import picocli.CommandLine.ITypeConverter;
-import io.ibid.transfer.file.TextOptions;
 import io.ibid.transfer.csv.CsvOptions;
 import io.ibid.transfer.csv.DecimalMark;
 import io.ibid.transfer.date.DateOption;
+import io.ibid.transfer.file.TextOptions;
 import io.ibid.transfer.json.JsonOptions;
 import io.ibid.transfer.message.CommandFailure;
 import java.nio.charset.Charset;
@@ -13,7 +11,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** How a file is imported: the options of {@code import}, and the query parameters of the route. */
 public final class ImportChoice {
@@ -69,7 +69,8 @@ public final class ImportChoice {
 
     @Option(
             names = "--replace-invalid",
-            description = "Import a damaged file: bytes that are invalid in its encoding become U+FFFD, and warnings name their lines.")
+            description =
+                    "Import a damaged file: bytes that are invalid in its encoding become U+FFFD, and warnings name their lines.")
     private boolean replacesInvalid;
 
     @Option(

@@ -1,8 +1,8 @@
 package io.ibid.transfer;
 
-import io.ibid.transfer.file.TextOptions;
 import io.ibid.transfer.csv.CsvOptions;
 import io.ibid.transfer.date.DateOption;
+import io.ibid.transfer.file.TextOptions;
 import io.ibid.transfer.json.JsonOptions;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
@@ -36,7 +36,16 @@ public record ImportOptions(
             @Nullable Charset encoding,
             CsvOptions csv,
             JsonOptions json) {
-        this(collection, idField, conflict, new TextOptions(encoding, /* replacesInvalid= */ false), csv, json, List.of(), List.of(), null);
+        this(
+                collection,
+                idField,
+                conflict,
+                new TextOptions(encoding, /* replacesInvalid= */ false),
+                csv,
+                json,
+                List.of(),
+                List.of(),
+                null);
     }
 
     /** What happens to a document whose id already exists. The command line accepts the names in lower case. */

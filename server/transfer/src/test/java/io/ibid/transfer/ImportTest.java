@@ -3,9 +3,6 @@ package io.ibid.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import java.nio.charset.StandardCharsets;
-import picocli.CommandLine;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.csv.CsvOptions;
@@ -18,6 +15,7 @@ import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -30,6 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** Files as people save them. In the tables, ~ is a line break, → a tab, and ' a double quote. */
 class ImportTest {

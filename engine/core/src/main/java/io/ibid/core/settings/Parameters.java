@@ -125,7 +125,7 @@ public final class Parameters implements Settings {
             return;
         }
         try {
-            Value accepted = accept(name, json(text));
+            Value accepted = accept(name, parseValue(text));
             keep(name, accepted, values);
             String warning = warning(name, accepted);
             if (warning != null) {
@@ -139,7 +139,11 @@ public final class Parameters implements Settings {
         }
     }
 
-    private static Value json(String text) {
+    /** Reads a value as JSON where it is JSON, and otherwise as a string. A boolean may have capitals, as in YAML. */
+    public static Value parseValue(String text) {
+        if (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) {
+            return Value.of(text.equalsIgnoreCase("true"));
+        }
         try {
             return Json.parse(text);
         } catch (MalformedException noJson) {

@@ -1,14 +1,14 @@
 package io.ibid.transfer.csv;
 
-import java.util.stream.IntStream;
-import java.util.HashMap;
-import java.util.Map;
-import io.ibid.transfer.file.Warnings;
 import io.ibid.transfer.file.InputFile;
+import io.ibid.transfer.file.Warnings;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** The field names of a table's columns. A column without a name is called {@code column_N}, and the second {@code unit} is {@code unit_2}. */
 final class CsvHeader {
