@@ -41,6 +41,7 @@ class CorpusTest {
                 "select.txt",
                 "writing.txt",
                 "mistakes.txt",
+                "traps.txt",
                 "results.txt",
                 "cars.txt",
                 "changes.txt",
