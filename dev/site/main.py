@@ -14,6 +14,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NoReturn
 
+from api_links import repair_links
 from manual import Manual
 from search import extend_index
 
@@ -80,9 +81,10 @@ def build(work: Path, options: Options) -> None:
     print("building the site", file=sys.stderr)
     manual = Manual(ROOT, options.sources_url, [index.parent.name for index in api.glob("*/index.html")])
     search_entries = manual.prepare_search()
-    for link in sorted(manual.dead_links):
+    dead_links = sorted(manual.dead_links) + repair_links(api)
+    for link in dead_links:
         print(f"{'error' if options.strict else 'warning'}: {link}", file=sys.stderr)
-    if options.strict and manual.dead_links:
+    if options.strict and dead_links:
         sys.exit(1)
     manual.write(work / "docs")
     generate(work, {"nav": manual.menu, "site_url": options.site_url, "strict": options.strict})
@@ -105,10 +107,12 @@ def generate(work: Path, settings: dict[str, object]) -> None:
 def add_assets(assets: Path) -> None:
     shutil.rmtree(assets / "stylesheets/classic")  # the other variant of the theme
     shutil.copy(LOGO, assets)
-    shutil.copy(HERE / "manual.css", assets)
+    for name in "manual.css", "manual.js":
+        shutil.copy(HERE / name, assets)
     (worker,) = assets.glob("javascripts/workers/*.js")
-    source = json.dumps(worker.read_text(encoding="utf-8"))
-    (assets / "instead-of-iframe-worker.js").write_text(WORKER_FROM_BLOB % source)
+    source = "\n".join(file.read_text(encoding="utf-8") for file in (worker, HERE / "questions.js"))
+    worker.write_text(source, encoding="utf-8")
+    (assets / "instead-of-iframe-worker.js").write_text(WORKER_FROM_BLOB % json.dumps(source))
 
 
 def serve(work: Path, options: Options) -> None:

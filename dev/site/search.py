@@ -28,12 +28,15 @@ def anchor_definitions(page: SyntaxTreeNode, address: str, prefix: str) -> list[
     rows: defaultdict[str, list[SyntaxTreeNode]] = defaultdict(list)
     for row in nodes(page, "tr"):
         for code in nodes(row[0], "code_inline"):
-            if name := NAME.match(code.content):
-                rows[name[0]].append(row)
+            if found := NAME.match(code.content):
+                rows[found[0]].append(row)
     entries = []
+    anchors: set[str] = set()
     for title, (row, *others) in rows.items():
         if not others:
-            anchor = row.attrs.setdefault("id", f"row-{title.lstrip('-').replace('/', '-')}")
+            name = f"row-{title.lstrip('-').replace('/', '-')}"
+            anchor = str(row.attrs.setdefault("id", f"{name}-1" if name in anchors else name))
+            anchors.add(anchor)
             text = " · ".join(map(plain_text, row.children[1:]))
             entries.append(Entry(f"{prefix} {title}", f"{address}#{anchor}", text))
     return entries
@@ -44,8 +47,9 @@ def extend_index(site: Path, entries: Iterable[Entry]) -> None:
     sections = {item["location"]: item for item in index["items"]}
     for title, location, text in entries:
         section = sections.get(location) or sections[location.partition("#")[0]]
-        html = section["text"] if text is None else escape(text, quote=False)
-        index["items"].append(section | {"title": escape(title), "location": location, "text": html})
+        # A match in the path ranks a search term above the headings that begin with the same word.
+        own = {"path": [escape(title)]} if text is None else {"text": escape(text, quote=False)}
+        index["items"].append(section | own | {"title": escape(title), "location": location})
     written = json.dumps(index, separators=(",", ":"))
     (site / "search.json").write_text(written)
     (site / "search.js").write_text(f"var __index = {written};")  # for a page from file://, which cannot fetch

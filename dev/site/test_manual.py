@@ -4,6 +4,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from unittest import TestCase
 
+from api_links import repair_links
 from manual import Manual
 from rendering import parse, render
 from search import Entry
@@ -78,6 +79,23 @@ class LinkTest(TestCase):
         assert ["#gone" in link for link in manual.dead_links] == [True]
         manual.write(self.root / "out")
         assert '<tr id="row-store-locked">' in self.written("reference/errors.md")
+
+    def test_a_flag_and_a_key_of_one_name_have_different_anchors(self) -> None:
+        files = {
+            "docs/README.md": "- [Keys](reference/configuration.md)",
+            "docs/reference/configuration.md": "|a|b|\n|-|-|\n|`tls-cert`||\n|`--tls-cert`||",
+            "dev/site/search-terms.toml": "",
+        }
+        assert len({entry.location for entry in self.read(files).prepare_search()}) == 2
+
+    def test_the_links_of_references_are_repaired_or_named(self) -> None:
+        page = '<a href="class/#a">folder</a> <a href="gone.html">gone</a>'
+        self.read({"docs/README.md": "", "api/dart/a.html": page, "api/rust/a.html": page})
+        for sdk in "dart", "rust":
+            (self.root / "api" / sdk / "class").mkdir()
+            (self.root / "api" / sdk / "class/index.html").touch()
+        assert repair_links(self.root / "api") == ["api/dart/a.html: the link gone.html leads to no file"]
+        assert (self.root / "api/rust/a.html").read_text() == '<a href="class/index.html#a">folder</a> <a >gone</a>'
 
     def test_only_a_built_reference_is_linked(self) -> None:
         self.read({"docs/README.md": "[a](reference/api.md)", "docs/reference/api.md": "`api/java/` `api/go/`"})

@@ -2,6 +2,7 @@ package io.ibid.acceptance.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.openqa.selenium.WebElement;
 import io.ibid.acceptance.console.HeadlessChromium;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
@@ -34,6 +35,7 @@ import org.openqa.selenium.logging.LogType;
 @Reads({"ibid", "dev/site", "docs", "examples", "CHANGELOG.md", "CONTRIBUTING.md", "sdks/python/pyproject.toml"})
 class ManualSiteTest {
     private static final Pattern LINK = Pattern.compile("<a [^>]*?href=\"(?![a-z]+:)([^\"#]+)");
+    private static final Pattern ID = Pattern.compile("<\\w[^>]* id=\"([^\"]+)");
     private static final Pattern RESOURCE = Pattern.compile("<(?:img|link|script) [^>]*?(?:href|src)=\"([^\"]+)");
 
     /** The search lies in a shadow root. */
@@ -63,6 +65,15 @@ class ManualSiteTest {
                             .map(found -> found.group(1)))
                     .as("the addresses in %s", page)
                     .allMatch(address -> Files.isRegularFile(page.resolveSibling(address)));
+        }
+    }
+
+    @Test
+    void no_page_has_an_id_twice() throws IOException {
+        for (Path page : pages()) {
+            assertThat(ID.matcher(Files.readString(page)).results().map(found -> found.group(1)))
+                    .as("the ids in %s", page)
+                    .doesNotHaveDuplicates();
         }
     }
 
@@ -138,20 +149,65 @@ class ManualSiteTest {
         });
     }
 
+    @Test
+    @Tag("long")
+    void the_search_answers_a_question_and_a_pasted_error() {
+        Map<String, String> answers = Map.of(
+                "how to save a form", "#saving-a-form",
+                "login", "guide/logins.html",
+                "unsupported", "reference/errors.html",
+                "DittoError: query/invalid: expected end of statement, found 'b' (line 1, column 11)", "#row-query-invalid");
+        browse(browser -> answers.forEach((question, answer) -> {
+            browser.get(site.toUri() + "index.html");
+            search(browser, question);
+            Wait.until(() -> String.valueOf(browser.executeScript(SEARCH_RESULTS)), links -> links.matches("\\S*" + answer + ".*"));
+        }));
+    }
+
+    @Test
+    @Tag("long")
+    void the_page_of_a_language_selects_its_tabs() {
+        browse(browser -> {
+            browser.get(site.toUri() + "guide/rust.html");
+            browser.get(site.toUri() + "guide/subscriptions.html");
+            assertThat(selectedTab(browser)).isEqualTo("Rust");
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void a_choice_closes_the_contents_on_a_phone() {
+        browse(browser -> {
+            browser.manage().window().setSize(new Dimension(500, 800));
+            browser.get(site.toUri() + "guide/rust.html");
+            browser.findElement(By.className("md-sidebar-button")).click();
+            WebElement link = browser.findElement(By.cssSelector(".md-sidebar--secondary a"));
+            Wait.until(link::isDisplayed);
+            browser.executeScript("arguments[0].click()", link);
+            assertThat(browser.findElement(By.id("__toc")).isSelected()).isFalse();
+        });
+    }
+
+    private static Object selectedTab(ChromeDriver browser) {
+        return browser.executeScript("return document.querySelector('.tabbed-set > :checked').labels[0].textContent");
+    }
+
+    private static void search(ChromeDriver browser, String words) {
+        browser.findElement(By.className("md-search__button")).click();
+        Wait.until(
+                () -> browser.executeScript("return document.activeElement.shadowRoot?.activeElement?.tagName"),
+                "INPUT"::equals);
+        new Actions(browser).sendKeys(words).perform();
+    }
+
     private static void searchAndChooseTab(ChromeDriver browser, URI home) {
         browser.get(home + "guide/reading-and-writing.html");
         browser.findElement(By.xpath("//*[contains(@class, 'tabbed-labels')]/label[. = 'Python']"))
                 .click();
         browser.get(home + "guide/subscriptions.html");
-        assertThat(browser.executeScript(
-                        "return document.querySelector('.tabbed-set > :checked').labels[0].textContent"))
-                .isEqualTo("Python");
+        assertThat(selectedTab(browser)).isEqualTo("Python");
 
-        browser.findElement(By.className("md-search__button")).click();
-        Wait.until(
-                () -> browser.executeScript("return document.activeElement.shadowRoot?.activeElement?.tagName"),
-                "INPUT"::equals);
-        new Actions(browser).sendKeys("restore").perform();
+        search(browser, "restore");
         Wait.until(
                 () -> String.valueOf(browser.executeScript(SEARCH_RESULTS)),
                 links -> links.contains(home + "operations/backup.html"));
