@@ -2,7 +2,6 @@ package io.ibid.acceptance.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.openqa.selenium.WebElement;
 import io.ibid.acceptance.console.HeadlessChromium;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Dimension;
+import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogType;
@@ -156,11 +156,14 @@ class ManualSiteTest {
                 "how to save a form", "#saving-a-form",
                 "login", "guide/logins.html",
                 "unsupported", "reference/errors.html",
-                "DittoError: query/invalid: expected end of statement, found 'b' (line 1, column 11)", "#row-query-invalid");
+                "DittoError: query/invalid: expected end of statement, found 'b' (line 1, column 11)",
+                        "#row-query-invalid");
         browse(browser -> answers.forEach((question, answer) -> {
             browser.get(site.toUri() + "index.html");
             search(browser, question);
-            Wait.until(() -> String.valueOf(browser.executeScript(SEARCH_RESULTS)), links -> links.matches("\\S*" + answer + ".*"));
+            Wait.until(
+                    () -> String.valueOf(browser.executeScript(SEARCH_RESULTS)),
+                    links -> links.matches("\\S*" + answer + ".*"));
         }));
     }
 

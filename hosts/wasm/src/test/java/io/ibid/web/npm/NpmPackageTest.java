@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
     "cli/src/test/resources/io/ibid/cli/types",
     "engine/calls/src/test/resources",
     "dev/bench/web",
+    "dev/site",
+    "package.json",
     "dev/bench/native/peers"
 })
 class NpmPackageTest {
