@@ -141,6 +141,8 @@ class ImportTest {
             windows-1252 ¦ Chloë,Paris
             windows-1252 ¦ Müller,Köln
             windows-1252 ¦ crème brûlée,£5
+            windows-1252 ¦ Men’s shirt,Women’s shoes
+            windows-1252 ¦ Wait…,Paris
             windows-1252 ¦ ÉCOLE,Acme®
             """)
     void a_western_encoding_is_guessed_with_a_warning(Charset encoding, String row) throws IOException {

@@ -33,6 +33,9 @@ public final class TextEncoding {
     /** Tika's other guesses are often wrong for a table with few accents, so the user must name those encodings. */
     private static final List<String> GUESSED = List.of(WINDOWS.name(), "x-MacRoman");
 
+    /** Tika takes these marks for letters of Mac Roman, and would turn "Men’s" into "Menís". */
+    private static final Pattern ENGLISH = Pattern.compile("[\\p{ASCII}’“”–—…]*");
+
     private static final Pattern ACCENTED_WORD = Pattern.compile("\\w{0,20}[^\\x00-\\x7F]\\p{L}{0,20}");
 
     private TextEncoding() {}
@@ -46,6 +49,9 @@ public final class TextEncoding {
         Charset unicode = ofUnicode(sample);
         if (!unicode.equals(UTF_8) || isMostlyUtf8(sample, isWhole)) {
             return unicode;
+        }
+        if (ENGLISH.matcher(new String(sample, WINDOWS)).matches()) {
+            return WINDOWS;
         }
         EncodingDetector detector = new CompositeEncodingDetector(List.of(
                 new OverrideEncodingDetector(WINDOWS),
