@@ -24,9 +24,9 @@ void ibid_admit_jvm_signal(void) {}
 
 void ibid_reserve_standard_descriptors(void) {}
 
-bool ibid_block_sigpipe(void) { return false; }
+ibid_mask_changes ibid_prepare_signal_mask(void) { return (ibid_mask_changes){false, false}; }
 
-void ibid_unblock_sigpipe(void) {}
+void ibid_restore_signal_mask(ibid_mask_changes changes) { (void)changes; }
 
 int ibid_defer_cancellation(void) { return 0; }
 

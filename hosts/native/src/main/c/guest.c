@@ -63,19 +63,34 @@ void ibid_reserve_standard_descriptors(void) {
     }
 }
 
-/* Returns whether SIGPIPE was blocked before. */
-static bool mask_sigpipe(int how) {
-    sigset_t only_sigpipe;
+/* Returns the former mask. */
+static sigset_t mask_signal(int how, int number) {
+    sigset_t only;
     sigset_t before;
-    sigemptyset(&only_sigpipe);
-    sigaddset(&only_sigpipe, SIGPIPE);
-    pthread_sigmask(how, &only_sigpipe, &before);
-    return sigismember(&before, SIGPIPE);
+    sigemptyset(&only);
+    sigaddset(&only, number);
+    pthread_sigmask(how, &only, &before);
+    return before;
 }
 
-bool ibid_block_sigpipe(void) { return !mask_sigpipe(SIG_BLOCK); }
+ibid_mask_changes ibid_prepare_signal_mask(void) {
+    sigset_t before = mask_signal(SIG_BLOCK, SIGPIPE);
+    ibid_mask_changes changes = {sigismember(&before, SIGPIPE) == 0,
+                                 is_jvm_signal_admitted && sigismember(&before, IBID_JVM_SIGNAL) == 1};
+    if (changes.has_unblocked_jvm_signal) {
+        mask_signal(SIG_UNBLOCK, IBID_JVM_SIGNAL);
+    }
+    return changes;
+}
 
-void ibid_unblock_sigpipe(void) { mask_sigpipe(SIG_UNBLOCK); }
+void ibid_restore_signal_mask(ibid_mask_changes changes) {
+    if (changes.has_blocked_sigpipe) {
+        mask_signal(SIG_UNBLOCK, SIGPIPE);
+    }
+    if (changes.has_unblocked_jvm_signal) {
+        mask_signal(SIG_BLOCK, IBID_JVM_SIGNAL);
+    }
+}
 
 int ibid_defer_cancellation(void) {
     int state = 0;

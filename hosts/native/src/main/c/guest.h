@@ -27,10 +27,16 @@ void ibid_admit_jvm_signal(void);
  * number, and what the process prints would end up in it. */
 void ibid_reserve_standard_descriptors(void);
 
-/* Blocks SIGPIPE, and returns false if it was blocked already. The threads that a JVM starts from this one inherit
- * that, so a write to a broken connection neither ends the process nor reaches a handler of the app. */
-bool ibid_block_sigpipe(void);
-void ibid_unblock_sigpipe(void);
+typedef struct {
+    bool has_blocked_sigpipe;
+    bool has_unblocked_jvm_signal;
+} ibid_mask_changes;
+
+/* Gives this thread the mask that the threads which a JVM starts from it must inherit. It blocks SIGPIPE, so a write to
+ * a broken connection neither ends the process nor reaches a handler of the app. It unblocks IBID_JVM_SIGNAL if that is
+ * admitted, because closing a socket could otherwise not wake the thread that waits on it. */
+ibid_mask_changes ibid_prepare_signal_mask(void);
+void ibid_restore_signal_mask(ibid_mask_changes changes);
 
 /* The first function returns the state for the second. */
 int ibid_defer_cancellation(void);

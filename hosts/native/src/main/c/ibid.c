@@ -288,11 +288,9 @@ static int32_t cross(crossing *call) {
 
 /* As cross, for a method that may start threads. */
 static int32_t cross_without_sigpipe(crossing *call) {
-    bool has_blocked = ibid_block_sigpipe();
+    ibid_mask_changes changes = ibid_prepare_signal_mask();
     cross(call);
-    if (has_blocked) {
-        ibid_unblock_sigpipe();
-    }
+    ibid_restore_signal_mask(changes);
     return call->status;
 }
 

@@ -450,6 +450,15 @@ static void least_address_space(void) {
     while_syncing(do_nothing);
 }
 
+/* The threads of Swift's Dispatch call so. The port stays bound unless a signal can wake the thread that accepts. */
+static void all_signals_blocked(void) {
+    sigset_t all;
+    CHECK(sigfillset(&all) == 0 && sigdelset(&all, SIGSEGV) == 0 && pthread_sigmask(SIG_BLOCK, &all, NULL) == 0);
+    while_syncing(do_nothing);
+    check_that_the_port_is_free();
+    CHECK(blocked_signals() & BIT(SIGRTMAX - 2));
+}
+
 /* The folder has no /dev, /proc or /etc. Returns 77 if the system allows no chroot. */
 static void empty_root(void) {
     if (chroot(".") != 0 && (unshare(CLONE_NEWUSER) != 0 || chroot(".") != 0)) {
@@ -463,6 +472,7 @@ static void empty_root(void) {
 int main(int count, char **arguments) {
     const test_case cases[] = {CASE(whole_state),
                                CASE(signal_blocked_late),
+                               CASE(all_signals_blocked),
                                CASE(floating_point),
                                CASE(closed_before_the_start),
                                CASE(closed_after_the_start),

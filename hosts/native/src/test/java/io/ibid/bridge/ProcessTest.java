@@ -73,7 +73,7 @@ class ProcessTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"floating_point", "closed_before_the_start", "lacks_of_the_c_layer"})
+    @ValueSource(strings = {"all_signals_blocked", "floating_point", "closed_before_the_start", "lacks_of_the_c_layer"})
     void passes(String name) throws Exception {
         assertThat(outputOf(command(name))).isEmpty();
     }
