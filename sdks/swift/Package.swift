@@ -21,6 +21,7 @@ let package = Package(
             name: "IbidSwift", dependencies: ["CIbid"],
             linkerSettings: [.unsafeFlags(linkerFlags.flatMap { ["-Xlinker", $0] })]),
         .executableTarget(name: "Driver", dependencies: ["IbidSwift"], path: "Tests/Driver"),
+        .executableTarget(name: "SharedList", dependencies: ["IbidSwift"], path: "Tests/SharedList"),
         .testTarget(name: "IbidSwiftTests", dependencies: ["IbidSwift"]),
     ]
 )

@@ -132,6 +132,15 @@ public final class Ditto: Sendable {
         set { client.tell("device.set", ["name": newValue]) }
     }
 
+    /// The same as ``DittoSync/start()``.
+    public func startSync() throws { try sync.start() }
+
+    /// The same as ``DittoSync/stop()``.
+    public func stopSync() { sync.stop() }
+
+    /// The same as ``DittoSync/isActive``.
+    public var isSyncActive: Bool { sync.isActive }
+
     /// Always true, since Ibid needs no licence.
     public var isActivated: Bool { true }
 

@@ -6,15 +6,24 @@ public struct DittoDiff: Sendable {
     public var deletions = IndexSet()
     public var updates = IndexSet()
     public var moves: [(from: Int, to: Int)] = []
+
+    /// A diff as the library sends it.
+    struct Report: Decodable {
+        let insertions, deletions, updates: [Int]
+        let moves: [[Int]]
+
+        var diff: DittoDiff {
+            DittoDiff(
+                insertions: IndexSet(insertions), deletions: IndexSet(deletions), updates: IndexSet(updates),
+                moves: moves.map { ($0[0], $0[1]) })
+        }
+    }
+
+    var isEmpty: Bool { insertions.isEmpty && deletions.isEmpty && updates.isEmpty && moves.isEmpty }
 }
 
 /// Compares each list of items with the one before, by their ids.
 public final class DittoDiffer: Sendable {
-    private struct Reply: Decodable {
-        let insertions, deletions, updates: [Int]
-        let moves: [[Int]]
-    }
-
     private let last = Locked<[DittoQueryResultItem]>([])
 
     public init() {}
@@ -24,11 +33,9 @@ public final class DittoDiffer: Sendable {
         let old = last.replace(with: items)
         let runs = SharedRun.all(from: old, to: items)
         let lists: Fields = ["before": abridge(old, runs.map(\.old)), "after": abridge(items, runs.map(\.new))]
-        let reply = logFailure(of: "A diff") { try Client.process.call("results.diff", lists).decode(Reply.self) }
-        guard let reply else { return DittoDiff() }
-        return DittoDiff(
-            insertions: IndexSet(reply.insertions), deletions: IndexSet(reply.deletions),
-            updates: IndexSet(reply.updates), moves: reply.moves.map { ($0[0], $0[1]) })
+        return logFailure(of: "A diff") {
+            try Client.process.call("results.diff", lists).decode(DittoDiff.Report.self).diff
+        } ?? DittoDiff()
     }
 
     /// Encodes a list, with a negative length in place of each shared run.

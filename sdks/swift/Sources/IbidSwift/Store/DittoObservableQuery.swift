@@ -57,7 +57,7 @@ public final class DittoObservableQuery<Item: Decodable & Sendable> {
             switch event {
             case .failed(let failure), .ended(let failure):
                 error = failure
-            case .result(let result, let signal):
+            case .result(let result, _, let signal):
                 error = rows.update(to: result.items)
                 (items, signalNext) = (rows.values, signal)
             }

@@ -66,14 +66,20 @@ func encodeStatement(_ query: String, _ arguments: Fields?, with field: (name: S
 /// A query that outlasts its call, with its arguments.
 struct Query: Sendable {
     let text: String
+    /// Whether the query builder has made it. The library runs such a query without strict mode.
+    let isFromBuilder: Bool
     private let encodedArguments: EncodedValue
 
     init(_ text: String, _ arguments: Fields?) throws {
-        self.text = text
+        (self.text, isFromBuilder) = (text, false)
         encodedArguments = try EncodedValue(argument: arguments)
+    }
+
+    init(fromBuilder text: String, _ arguments: EncodedValue) {
+        (self.text, isFromBuilder, encodedArguments) = (text, true, arguments)
     }
 
     var arguments: Fields? { encodedArguments.value as? Fields }
 
-    var fields: Fields { ["query": text, "args": encodedArguments] }
+    var fields: Fields { ["query": text, "args": encodedArguments, "isFlexible": isFromBuilder] }
 }

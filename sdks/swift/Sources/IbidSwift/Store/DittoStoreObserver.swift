@@ -11,7 +11,8 @@ public typealias DittoStoreObservationHandlerWithSignalNext = @Sendable (DittoQu
 /// Follows the result of a query until it is cancelled or the database closes, also if the app does not retain it.
 public final class DittoStoreObserver: Hashable, Sendable {
     enum Event {
-        case result(DittoQueryResult, signalNext: DittoSignalNext)
+        /// Only a query of the builder has a diff.
+        case result(DittoQueryResult, DittoDiff?, signalNext: DittoSignalNext)
         /// The query has failed, and runs again after the next change.
         case failed(DittoError)
         case ended(DittoError)
@@ -23,6 +24,7 @@ public final class DittoStoreObserver: Hashable, Sendable {
         let rows: Data?
         let base: Int?
         let runs: [Int]?
+        let diff: DittoDiff.Report?
 
         func apply(to last: [DittoQueryResultItem]) throws -> [DittoQueryResultItem] {
             let (added, base, runs) = (try DittoQueryResultItem.split(rows ?? Data()), base ?? 0, runs ?? [])
@@ -46,7 +48,9 @@ public final class DittoStoreObserver: Hashable, Sendable {
         (self.watch, self.query) = (watch, query)
         var request = query.fields
         request["isNested"] = store.isInTransaction
-        try watch.start("store.observe", request, owner: self) { (event: Result<Patch, DittoError>) in
+        request["withDiff"] = query.isFromBuilder
+        let owner = query.isFromBuilder ? nil : self
+        try watch.start("store.observe", request, owner: owner) { (event: Result<Patch, DittoError>) in
             do {
                 let patch = try event.get()
                 if let failure = patch.error { return receive(.failed(failure.error), watch) }
@@ -56,7 +60,7 @@ public final class DittoStoreObserver: Hashable, Sendable {
                 let signalNext: DittoSignalNext = {
                     if !hasSignalled.replace(with: true) { watch.client.post("store.next", ["observer": watch.id]) }
                 }
-                receive(.result(DittoQueryResult(items: items), signalNext: signalNext), watch)
+                receive(.result(DittoQueryResult(items: items), patch.diff?.diff, signalNext: signalNext), watch)
             } catch {
                 watch.cancel()
                 receive(.ended(DittoError(error)), watch)
@@ -124,7 +128,8 @@ extension DittoStore {
     ) throws -> DittoStoreObserver {
         try DittoStoreObserver(self, Query(query, arguments)) { event, watch in
             switch event {
-            case .result(let result, let signalNext): queue.async { if watch.isActive { handler(result, signalNext) } }
+            case .result(let result, _, let signalNext):
+                queue.async { if watch.isActive { handler(result, signalNext) } }
             case .failed(let error), .ended(let error): logFailure(of: "The observer of \"\(query)\"", error)
             }
         }
@@ -169,7 +174,7 @@ public struct DittoQueryResults: AsyncSequence, Sendable {
         do {
             let observer = try DittoStoreObserver(store, query.get()) { event, watch in
                 switch event {
-                case .result(let result, let signalNext): results.yield((result, signalNext))
+                case .result(let result, _, let signalNext): results.yield((result, signalNext))
                 case .failed(let error), .ended(let error):
                     watch.cancel()
                     results.finish(throwing: error)

@@ -2,6 +2,7 @@ package io.ibid.bridge;
 
 import static io.ibid.runtime.threshold.SdkThreshold.CLOSE_DRAIN_MS;
 
+import java.util.function.BooleanSupplier;
 import io.ibid.bridge.calls.CallHost;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
@@ -48,7 +49,7 @@ final class SharedDatabase {
     private final List<CallQueue> queues = new CopyOnWriteArrayList<>();
     private final StatementWarnings warnings = new StatementWarnings();
     private final StatementFailures failures = new StatementFailures();
-    private final ExecuteOptions stoppedByClosing = new ExecuteOptions(null, 0, this::isClosing, Caller.SDK);
+    private final BooleanSupplier stopsRead = this::isClosing;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /** The writes on the loop. The database itself waits for the writes that run on their callers' threads. */
@@ -119,7 +120,7 @@ final class SharedDatabase {
     byte @Nullable [] execute(long id, Request request, Budget transit) {
         String query = request.text("query");
         boolean isRead = request.access() == Request.Access.READ;
-        ExecuteOptions how = isRead ? stoppedByClosing : ExecuteOptions.STANDARD;
+        ExecuteOptions how = new ExecuteOptions(request.strictMode(), 0, isRead ? stopsRead : () -> false, Caller.SDK);
         try (Execution execution = database.execute(query, request.struct("args"), how);
                 Budget.Charge charge = transit.newCharge()) {
             byte[] reply = replyOf(execution, id, request.encoding(), charge);

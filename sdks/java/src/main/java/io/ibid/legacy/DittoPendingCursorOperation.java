@@ -81,10 +81,9 @@ public final class DittoPendingCursorOperation {
      * are ignored.
      */
     public DittoSubscription subscribe() {
-        if (selection.isPart() || !selection.order().isEmpty()) {
-            LOG.warn(
-                    "A subscription ignores sort, limit and offset, and receives all matching documents: {}",
-                    selection);
+        String warning = selection.subscriptionWarning();
+        if (warning != null) {
+            LOG.warn(warning);
         }
         return DittoSubscription.open(engine, selection);
     }

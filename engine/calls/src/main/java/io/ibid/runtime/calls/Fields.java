@@ -123,6 +123,11 @@ public interface Fields {
         return Value.Struct.EMPTY;
     }
 
+    /** Returns the strict mode of a statement: off for one of the query builder, and otherwise null for the setting's. */
+    default @Nullable Boolean strictMode() {
+        return flag("isFlexible") ? Boolean.FALSE : null;
+    }
+
     static IbidException invalid(String name, String expected) {
         return new IbidException(ErrorCode.VALIDATION, "`" + name + "` must be " + expected);
     }

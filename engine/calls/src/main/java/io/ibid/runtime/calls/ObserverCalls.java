@@ -32,12 +32,12 @@ final class ObserverCalls {
     }
 
     void observe(Call watch) {
-        LiveSelect select =
-                engine.runner().prepareLive(watch.text("query"), watch.queryArguments(), ExecuteOptions.STANDARD);
+        ExecuteOptions how = watch.flag("isFlexible") ? ExecuteOptions.FLEXIBLE : ExecuteOptions.STANDARD;
+        LiveSelect select = engine.runner().prepareLive(watch.text("query"), watch.queryArguments(), how);
         Sender sender = new Sender(watch);
         order.afterWrites(watch, () -> {
             WatchKey key = WatchKey.of(watch);
-            Observer observer = engine.observers().start(select, ExecuteOptions.STANDARD, sender);
+            Observer observer = engine.observers().start(select, how, sender);
             senders.putIfAbsent(key, sender); // the watch may be cancelled by now, and another one have its id
             watch.onCancel(() -> {
                 senders.remove(key, sender);

@@ -93,7 +93,7 @@ final class StoreCalls {
                 log(call, failure);
             }
         });
-        ExecuteOptions how = new ExecuteOptions(null, 0, isCancelled::get, Caller.SDK);
+        ExecuteOptions how = new ExecuteOptions(call.strictMode(), 0, isCancelled::get, Caller.SDK);
         Supplier<StatementRun> begin = () -> engine.runner().begin(call.text("query"), call.queryArguments(), how);
         boolean isNested = call.flag("isNested"); // an invalid value must fail before the run begins
         boolean isAwaited = call.flag("isAwaited");

@@ -42,6 +42,7 @@ public final class ProcessCalls {
         calls.register("database.delete", process::delete);
         calls.register("database.changeKey", process::changeKey);
         ValueCalls.register(calls, offload);
+        QueryBuilderCalls.register(calls);
         LogCalls.register(calls, offload);
     }
 

@@ -27,6 +27,11 @@ public final class SwiftSdk extends Sdk {
         return new DriverProgram(inToolchain(output.resolve("debug/Driver")), NativeLibrary.variables());
     }
 
+    /** Returns the app that keeps a shared list with the query builder. Its source describes its commands. */
+    public Command sharedList() throws Exception {
+        return run(products().resolve("SharedList")).with(NativeLibrary.variables());
+    }
+
     /** Returns the folder with the products of the build. */
     Path products() throws Exception {
         return Path.of(driver().words().getLast()).getParent().toRealPath();

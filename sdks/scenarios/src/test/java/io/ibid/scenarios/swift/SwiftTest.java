@@ -2,6 +2,7 @@ package io.ibid.scenarios.swift;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.FreePort;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.scenarios.ScenarioSuite;
 import io.ibid.scenarios.ShopServer;
@@ -42,6 +43,7 @@ final class SwiftTest extends ScenarioSuite {
                     .with("IBID_LAN_INTERFACES", "loopback")
                     .with("IBID_BLUETOOTH_ADAPTER", "none")
                     .with("IBID_TEST_SHARED_KEY", SharedKey.generatePem())
+                    .with("IBID_TEST_PORT", FreePort.choose())
                     .with("IBID_TEST_SERVER", server.url())
                     .output();
 

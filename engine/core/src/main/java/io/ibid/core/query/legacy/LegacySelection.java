@@ -1,5 +1,6 @@
 package io.ibid.core.query.legacy;
 
+import org.jspecify.annotations.Nullable;
 import io.ibid.core.query.syntax.Notation;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -77,6 +78,13 @@ public record LegacySelection(
     /** Returns the query of a subscription, which has neither order nor limits. */
     public String subscription() {
         return statement("SELECT * FROM ").toString();
+    }
+
+    /** Returns the warning that a {@link #subscription} ignores a part of this selection, or null if it does not. */
+    public @Nullable String subscriptionWarning() {
+        return isPart() || !order.isEmpty()
+                ? "A subscription ignores sort, limit and offset, and receives all matching documents: " + subscription()
+                : null;
     }
 
     public String delete() {
