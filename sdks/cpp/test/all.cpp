@@ -7,6 +7,7 @@
 
 #include "callbacks_test.cpp"
 #include "device_test.cpp"
+#include "guides_test.cpp"
 #include "saving_test.cpp"
 #include "store_test.cpp"
 #include "values_test.cpp"

@@ -4,6 +4,7 @@ library;
 import 'dart:isolate';
 
 import 'device_tests.dart';
+import 'guide_tests.dart';
 import 'harness.dart';
 import 'isolate_tests.dart';
 import 'platform_tests.dart';
@@ -21,6 +22,7 @@ Future<void> main(List<String> arguments, Object? port) => port is SendPort
           ...valueTests,
           ...savingTests,
           ...deviceTests,
+          ...guideTests,
           ...isolateTests,
           ...platformTests,
           ...runtimePackTests,

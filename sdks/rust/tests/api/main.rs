@@ -3,6 +3,7 @@
 mod callbacks;
 mod device;
 mod differential;
+mod guides;
 mod json;
 mod saving;
 mod transactions;
