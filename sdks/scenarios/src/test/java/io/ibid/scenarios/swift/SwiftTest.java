@@ -2,6 +2,7 @@ package io.ibid.scenarios.swift;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.Command;
 import io.ibid.testkit.FreePort;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.scenarios.ScenarioSuite;
@@ -37,7 +38,7 @@ final class SwiftTest extends ScenarioSuite {
     void the_tests_of_the_package_pass(@TempDir Path folder) throws Exception {
         try (ShopServer server = new ShopServer(folder)) {
             server.execute("INSERT INTO cars DOCUMENTS ({'_id': 'office', 'color': 'red'})", Map.of());
-            String report = swift.run(swift.products().resolve("IbidSwiftPackageTests.xctest"))
+            Command.Result report = swift.run(swift.products().resolve("IbidSwiftPackageTests.xctest"))
                     .in(folder)
                     .with(NativeLibrary.variables())
                     .with("IBID_LAN_INTERFACES", "loopback")
@@ -45,9 +46,12 @@ final class SwiftTest extends ScenarioSuite {
                     .with("IBID_TEST_SHARED_KEY", SharedKey.generatePem())
                     .with("IBID_TEST_PORT", FreePort.choose())
                     .with("IBID_TEST_SERVER", server.url())
-                    .output();
+                    .run();
 
-            assertThat(report)
+            assertThat(report.output().lines().filter(line -> line.contains(": error: ")))
+                    .isEmpty();
+            assertThat(report.code()).as(report.output()).isZero();
+            assertThat(report.output())
                     .contains(
                             "Test Suite 'PlatformTests' passed",
                             "Test Suite 'TrustTests' passed",
