@@ -2,7 +2,6 @@ package io.ibid.bridge;
 
 import static io.ibid.runtime.threshold.SdkThreshold.CLOSE_DRAIN_MS;
 
-import java.util.function.BooleanSupplier;
 import io.ibid.bridge.calls.CallHost;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
@@ -26,6 +25,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

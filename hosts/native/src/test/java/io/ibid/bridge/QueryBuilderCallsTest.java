@@ -38,8 +38,9 @@ class QueryBuilderCallsTest {
 
     /** Returns the fields of a statement's call, without the closing brace. */
     private String statement(String translation, String fields, String arguments) {
-        JsonClient.Answer answer =
-                till.call(translation, "{'collection': 'cars', 'args': " + arguments + (fields.isEmpty() ? "" : ", " + fields) + "}");
+        JsonClient.Answer answer = till.call(
+                translation,
+                "{'collection': 'cars', 'args': " + arguments + (fields.isEmpty() ? "" : ", " + fields) + "}");
         answer.reply();
         // The client would take the statement's backticks for single quotes.
         String query = new String(answer.body(), StandardCharsets.UTF_8).replace("`", "\\u0060");

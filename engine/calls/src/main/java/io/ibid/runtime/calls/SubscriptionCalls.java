@@ -32,7 +32,9 @@ final class SubscriptionCalls {
     }
 
     private void subscribe(Call watch) {
-        StatementOptions options = watch.flag("isFlexible") ? StatementOptions.FLEXIBLE : engine.database().settings().options();
+        StatementOptions options = watch.flag("isFlexible")
+                ? StatementOptions.FLEXIBLE
+                : engine.database().settings().options();
         Priority priority = watch.has("priority") ? Priority.named(watch.text("priority")) : Priority.NORMAL;
         if (priority == null) {
             throw Fields.invalid("priority", Priority.CHOICES);

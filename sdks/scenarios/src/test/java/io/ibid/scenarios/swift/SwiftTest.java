@@ -2,12 +2,12 @@ package io.ibid.scenarios.swift;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.testkit.Command;
-import io.ibid.testkit.FreePort;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.scenarios.ScenarioSuite;
 import io.ibid.scenarios.ShopServer;
 import io.ibid.testkit.Checkout;
+import io.ibid.testkit.Command;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.NativeLibrary;
 import io.ibid.testkit.Reads;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.ibid.core.query.legacy;
 
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.query.syntax.Notation;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The documents of a collection that a legacy operation selects, and the DQL statements for them. Immutable.
@@ -83,7 +83,8 @@ public record LegacySelection(
     /** Returns the warning that a {@link #subscription} ignores a part of this selection, or null if it does not. */
     public @Nullable String subscriptionWarning() {
         return isPart() || !order.isEmpty()
-                ? "A subscription ignores sort, limit and offset, and receives all matching documents: " + subscription()
+                ? "A subscription ignores sort, limit and offset, and receives all matching documents: "
+                        + subscription()
                 : null;
     }
 
