@@ -27,7 +27,7 @@ public final class BenchCommand implements Callable<Integer> {
             arity = "0..*",
             paramLabel = "NAME",
             description =
-                    "Benchmarks (store/open) or groups of them (store). Default: all but search, web, native and cold/cached-10k, which need more than a JDK.")
+                    "Benchmarks (store/open) or groups of them (store). Default: all but scaling, search, web, native and cold/cached-10k, which need more than a JDK.")
     private List<String> names = List.of();
 
     @Mixin

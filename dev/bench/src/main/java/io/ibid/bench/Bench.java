@@ -4,18 +4,16 @@ import io.ibid.bench.cluster.ClusterBenchmarks;
 import io.ibid.bench.cold.ColdBenchmarks;
 import io.ibid.bench.libibid.NativeBenchmarks;
 import io.ibid.bench.links.LinksBenchmark;
-import io.ibid.bench.observers.ObserversBenchmarks;
 import io.ibid.bench.postgres.PostgresBenchmarks;
 import io.ibid.bench.query.QueryBenchmarks;
 import io.ibid.bench.radio.RadioBenchmarks;
-import io.ibid.bench.sdk.SdkBenchmarks;
+import io.ibid.bench.scaling.ScalingBenchmark;
 import io.ibid.bench.search.SearchBenchmarks;
 import io.ibid.bench.server.ServerBenchmarks;
 import io.ibid.bench.store.StoreBenchmarks;
 import io.ibid.bench.sync.SyncBenchmarks;
 import io.ibid.bench.sync.YearsBenchmark;
 import io.ibid.bench.web.WebBenchmark;
-import io.ibid.bench.wire.MeshBenchmarks;
 import io.ibid.bench.wire.WireBenchmarks;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -84,14 +82,12 @@ public final class Bench {
         rows.addAll(WireBenchmarks.all());
         rows.add(new YearsBenchmark("years/shop"));
         rows.add(new LinksBenchmark());
-        rows.addAll(MeshBenchmarks.all());
         rows.addAll(RadioBenchmarks.all(1));
-        rows.addAll(ObserversBenchmarks.all());
         rows.addAll(QueryBenchmarks.all());
         rows.addAll(StoreBenchmarks.underSchema());
         rows.add(QueryBenchmarks.underSchema(1));
         rows.addAll(SearchBenchmarks.all(1));
-        rows.addAll(SdkBenchmarks.all());
+        rows.add(new ScalingBenchmark(List.of(ScalingBenchmark.NAME)));
         rows.addAll(ColdBenchmarks.all());
         rows.addAll(ServerBenchmarks.all());
         rows.addAll(ServerBenchmarks.ofLargeSets(1));
@@ -107,9 +103,12 @@ public final class Bench {
         if (names.isEmpty()) {
             return all().stream().filter(Benchmark::runsByDefault).toList();
         }
-        return all().stream()
+        List<String> filters = names.stream().filter(ScalingBenchmark::isFilter).toList();
+        Stream<Benchmark> rows = all().stream()
+                .filter(row -> !(row instanceof ScalingBenchmark))
                 .filter(row -> names.stream()
-                        .anyMatch(name -> row.name().equals(name) || row.name().startsWith(name + "/")))
+                        .anyMatch(name -> row.name().equals(name) || row.name().startsWith(name + "/")));
+        return Stream.concat(rows, filters.isEmpty() ? Stream.of() : Stream.of(new ScalingBenchmark(filters)))
                 .toList();
     }
 

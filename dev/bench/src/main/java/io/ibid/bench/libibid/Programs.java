@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Builds the programs in {@code dev/bench/native} at their first use. All output stays in the user's cache, so a later
  * run builds only what has changed. Confined to one thread.
  */
-final class Programs {
+public final class Programs {
     /** The launcher sets this property to its own folder. */
     private static final String CHECKOUT = "ibid.checkout";
 
@@ -88,7 +88,7 @@ final class Programs {
     }
 
     /** Returns a command that finds the library, and keeps off the LAN and the radios. */
-    ProcessBuilder withLibrary(String... command) throws IOException, InterruptedException {
+    public ProcessBuilder withLibrary(String... command) throws IOException, InterruptedException {
         Path lib = library().resolve("lib");
         ProcessBuilder builder = new ProcessBuilder(command);
         Map<String, String> environment = builder.environment();
@@ -135,7 +135,7 @@ final class Programs {
         return peers;
     }
 
-    private static Path checkout() {
+    public static Path checkout() {
         String checkout = System.getProperty(CHECKOUT);
         if (checkout == null) {
             throw new BenchmarkFailure(

@@ -52,6 +52,21 @@ public final class BenchServer implements AutoCloseable {
         return started;
     }
 
+    /** As {@link #forBrowsers}, with logins through this provider. */
+    public static BenchServer forDevices(Path folder, IdentityProvider provider) {
+        BenchServer started = new BenchServer(folder, new TlsChoice.LoopbackOnly(), provider);
+        started.setSyncing(true);
+        return started;
+    }
+
+    public void setSyncing(boolean isSyncing) {
+        if (isSyncing) {
+            database.sync().start(List.of(), List.of());
+        } else {
+            database.sync().stop();
+        }
+    }
+
     OpenDatabase database() {
         return database;
     }
@@ -69,7 +84,7 @@ public final class BenchServer implements AutoCloseable {
     }
 
     /** Runs a {@code SELECT COUNT(*)} with this FROM clause. */
-    long count(String from) {
+    public long count(String from) {
         return count(database, from);
     }
 

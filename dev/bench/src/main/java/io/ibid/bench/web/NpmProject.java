@@ -15,6 +15,9 @@ public final class NpmProject {
     /** The launcher sets this property to its own folder. */
     private static final String CHECKOUT = "ibid.checkout";
 
+    /** Names a packed npm package to measure in place of the checkout's. */
+    private static final String ARCHIVE = "IBID_NPM";
+
     private final Path folder;
 
     private NpmProject(Path folder) {
@@ -35,13 +38,19 @@ public final class NpmProject {
                 Files.copy(file, project.folder.resolve(scripts.relativize(file)));
             }
         }
-        String archive =
-                project.execute(List.of(checkout + "/ibid", "package", "--npm")).getLast();
+        String given = System.getenv(ARCHIVE);
+        String archive = given != null
+                ? Path.of(given).toAbsolutePath().toString()
+                : project.execute(List.of(checkout + "/ibid", "package", "--npm")).getLast();
         List<String> command = new ArrayList<>(
                 List.of("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error", archive));
         command.addAll(List.of(options));
         project.execute(command);
         return project;
+    }
+
+    public Path file(String name) {
+        return folder.resolve(name);
     }
 
     /** Runs a script that reads the plan from {@code plan.json}, and returns the lines that it prints. */

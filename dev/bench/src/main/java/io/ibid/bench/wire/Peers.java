@@ -1,12 +1,8 @@
 package io.ibid.bench.wire;
 
 import io.ibid.bench.BenchmarkFailure;
-import io.ibid.core.mesh.Candidate;
-import io.ibid.core.mesh.PeerDescription;
-import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.JvmMachine;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.runtime.statement.ExecuteOptions;
@@ -24,9 +20,6 @@ import java.util.function.BooleanSupplier;
 final class Peers implements AutoCloseable {
     private static final String DATABASE = "wire";
     private static final long LIMIT_NS = 120_000_000_000L;
-    /** Longer than any delay of the connection rule. */
-    private static final long STABLE_MS = 8_000;
-
     private static final int BATCH = 1_000;
     private static final List<String> ANY_PORT = List.of("127.0.0.1:0");
 
@@ -43,45 +36,6 @@ final class Peers implements AutoCloseable {
         peer.subscribe(query, Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
         peer.sync().start(ANY_PORT, addresses(remotes));
         return peer;
-    }
-
-    /** Opens a chain, in which each peer keeps a connection to the one before it. */
-    List<OpenDatabase> chain(int size) {
-        List<OpenDatabase> chain = new ArrayList<>(List.of(open()));
-        while (chain.size() < size) {
-            chain.add(open(chain.getLast()));
-        }
-        return chain;
-    }
-
-    /**
-     * Opens peers that have all discovered each other, and returns once the connection rule has formed one stable mesh.
-     * They join one by one, because this one process verifies every presence record once for each peer.
-     */
-    List<OpenDatabase> mesh(int size) throws InterruptedException {
-        List<OpenDatabase> mesh = new ArrayList<>();
-        List<Candidate> candidates = new ArrayList<>();
-        for (int i = 0; i < size; i++) {
-            OpenDatabase peer = open();
-            peer.mesh().introduce(JvmMachine.described("peer " + i, PeerDescription.NO_METADATA));
-            mesh.add(peer);
-            candidates.add(Candidate.onLan(peer.sync().listening(), peer.peerKey()));
-            peer.sync().setDiscovered("benchmark", candidates);
-            await("a peer to join", () -> peer.mesh().graph().others().size() == mesh.size() - 1);
-        }
-        mesh.forEach(peer -> peer.sync().setDiscovered("benchmark", candidates));
-        long start = System.nanoTime();
-        List<PresenceGraph> before = List.of();
-        while (System.nanoTime() - start < LIMIT_NS) {
-            Thread.sleep(STABLE_MS);
-            List<PresenceGraph> graphs =
-                    mesh.stream().map(peer -> peer.mesh().graph()).toList();
-            if (graphs.equals(before) && graphs.getFirst().others().size() == size - 1) {
-                return mesh;
-            }
-            before = graphs;
-        }
-        throw new BenchmarkFailure("the mesh has not become stable within two minutes");
     }
 
     /** Opens a server, which writes to disk and accepts every document. */

@@ -1,6 +1,5 @@
 /**
- * {@code ./ibid bench wire} and {@code mesh}, which measure the sync protocol's cost in bytes, time, disk and memory,
- * and compare it with its goals.
+ * {@code ./ibid bench wire} and {@code mesh}, which measure the sync protocol's cost in bytes and time.
  */
 @NullMarked
 package io.ibid.bench.wire;

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class PythonTest extends ScenarioSuite {
     private static final Path BENCHMARK = Checkout.ROOT.resolve("dev/bench/native/reads/python");
+    private static final Path SCALING = Checkout.ROOT.resolve("dev/bench/scaling");
     private static final Path EXAMPLE = Checkout.ROOT.resolve("examples/python");
 
     private final PythonSdk tools = new PythonSdk();
@@ -19,11 +20,11 @@ final class PythonTest extends ScenarioSuite {
 
     @Test
     void the_sources_pass_the_formatter_the_linter_and_the_type_checker() throws Exception {
-        tools.python("-m", "ruff", "format", "--no-cache", "--diff", ".", BENCHMARK, EXAMPLE)
+        tools.python("-m", "ruff", "format", "--no-cache", "--diff", ".", BENCHMARK, SCALING, EXAMPLE)
                 .output();
-        tools.python("-m", "ruff", "check", "--no-cache", ".", BENCHMARK, EXAMPLE)
+        tools.python("-m", "ruff", "check", "--no-cache", ".", BENCHMARK, SCALING, EXAMPLE)
                 .output();
-        tools.python("-m", "mypy", ".", BENCHMARK, EXAMPLE).output();
+        tools.python("-m", "mypy", ".", BENCHMARK, SCALING, EXAMPLE).output();
     }
 
     @Test
