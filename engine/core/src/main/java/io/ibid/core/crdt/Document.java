@@ -36,6 +36,10 @@ public final class Document {
     VersionVector reap = VersionVector.EMPTY;
     long reapCommit;
     SortedMap<Path, Dot> epochs = Delta.NO_EPOCHS;
+
+    /** The {@link #epochs} while nothing else refers to them, so that the removal of many counters copies them once. */
+    private @Nullable SortedMap<Path, Dot> unsharedEpochs;
+
     Slots slots = new Slots();
     Arrivals arrivals = Arrivals.NONE;
 
@@ -67,7 +71,7 @@ public final class Document {
 
     /** Returns a document that can be changed without changing this one. */
     public Document copy() {
-        return restore(vv, reap, reapCommit, epochs, slots.copy(), arrivals, hint);
+        return restore(vv, reap, reapCommit, sharedEpochs(), slots.copy(), arrivals, hint);
     }
 
     /** Returns a document with only the cells of some events. It is for reading, and must never be merged. */
@@ -86,7 +90,7 @@ public final class Document {
                 kept.appendTrusted(slots.key(i), left);
             }
         }
-        return restore(vv, reap, reapCommit, epochs, kept, arrivals.restrictedTo(kept, Arrivals.PENDING), null);
+        return restore(vv, reap, reapCommit, sharedEpochs(), kept, arrivals.restrictedTo(kept, Arrivals.PENDING), null);
     }
 
     // ---- state
@@ -111,7 +115,7 @@ public final class Document {
 
     /** Returns, for each path of a counter, the greatest epoch that a removal has seen there. Unmodifiable. */
     public SortedMap<Path, Dot> epochs() {
-        return Collections.unmodifiableSortedMap(epochs);
+        return Collections.unmodifiableSortedMap(sharedEpochs());
     }
 
     /** Returns the cells. Only a decoder may change them, by adding those that it has left out. */
@@ -312,12 +316,21 @@ public final class Document {
     }
 
     /** Raises the remembered epoch of a counter. */
+    @SuppressWarnings("ReferenceEquality") // the very same map
     void remember(Path path, Dot epoch) {
         if (epoch.compareTo(epoch(path)) > 0) {
-            SortedMap<Path, Dot> raised = new TreeMap<>(epochs);
-            raised.put(path, epoch);
-            epochs = raised;
+            if (epochs != unsharedEpochs) {
+                epochs = new TreeMap<>(epochs);
+                unsharedEpochs = epochs;
+            }
+            epochs.put(path, epoch);
         }
+    }
+
+    /** Returns the epochs for another holder. This document no longer changes that map. */
+    SortedMap<Path, Dot> sharedEpochs() {
+        unsharedEpochs = null;
+        return epochs;
     }
 
     // ---- exchanging

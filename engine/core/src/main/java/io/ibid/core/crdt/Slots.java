@@ -102,6 +102,28 @@ public final class Slots {
         size++;
     }
 
+    /** Adds the other slots in one pass. Returns false, and leaves these unusable, if both have a key. */
+    public boolean addAll(Slots other) {
+        int total = size + other.size;
+        if (total > keys.length) {
+            keys = Arrays.copyOf(keys, total);
+            slots = Arrays.copyOf(slots, total);
+        }
+        for (int added = other.size - 1; added >= 0; added--) {
+            int at = -indexOf(other.keys[added]) - 1;
+            if (at < 0) {
+                return false;
+            }
+            System.arraycopy(keys, at, keys, at + added + 1, size - at);
+            System.arraycopy(slots, at, slots, at + added + 1, size - at);
+            keys[at + added] = other.keys[added];
+            slots[at + added] = other.slots[added];
+            size = at;
+        }
+        size = total;
+        return true;
+    }
+
     /**
      * Adds a slot after all others.
      *

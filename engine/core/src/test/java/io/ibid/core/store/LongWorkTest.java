@@ -3,6 +3,7 @@ package io.ibid.core.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Timeout;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
@@ -102,6 +103,32 @@ class LongWorkTest {
     void the_write_of_a_list_stops_at_the_deadline() {
         String insert = "INSERT INTO COLLECTION c (l LIST) DOCUMENTS ({'_id': 1, 'l': :a})";
         assertThatThrownBy(() -> run(insert, numbers(2_000), 200_000)).hasMessageStartingWith("the time is up");
+    }
+
+    @Test
+    void a_deletion_decodes_no_plain_field() {
+        Value.Struct.Builder fields = Value.Struct.builder();
+        IntStream.range(0, 5_000).forEach(i -> fields.put("f" + i, Value.of(1)));
+        run("INSERT INTO c DOCUMENTS ({'_id': 1, 'm': :a})", fields.build(), Long.MAX_VALUE);
+
+        run("DELETE FROM c WHERE _id = 1", Value.NULL, 100_000);
+
+        store.transact(transaction -> assertThat(transaction.source().count("c")).isZero());
+    }
+
+    /** Copying the remembered epochs for each counter would take minutes. */
+    @Test
+    @Tag("slow")
+    @Timeout(60)
+    void many_counters_are_deleted_in_one_pass() {
+        Value.Struct.Builder fields = Value.Struct.builder();
+        IntStream.range(0, 60_000).forEach(i -> fields.put("f" + i, Value.of(1)));
+        run("INSERT INTO COLLECTION c (m MAP OF COUNTER) DOCUMENTS ({'m': :a})", fields.build(), Long.MAX_VALUE);
+
+        assertThatThrownBy(() -> run("DELETE FROM c", Value.NULL, 100_000)).hasMessageStartingWith("the time is up");
+        run("DELETE FROM c", Value.NULL, Long.MAX_VALUE);
+
+        store.transact(transaction -> assertThat(transaction.source().count("c")).isZero());
     }
 
     @Test

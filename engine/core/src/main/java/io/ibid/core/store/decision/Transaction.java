@@ -530,7 +530,8 @@ public final class Transaction implements Target {
         if (record == null || !record.isVisible(/* hideHusks= */ false)) {
             return false;
         }
-        Document target = decodeInTime(pending); // no lack of memory may keep a document from being deleted
+        // A deletion needs no plain value, unless that is all that shows of a husk. No lack of memory may prevent it.
+        Document target = isHusk(record) ? decodeInTime(pending) : record.withoutValue(() -> spend(CELL_STEPS));
         edit(pending, target).delete(/* hideHusks= */ false, hint(record));
         spend(record.sizeBytes());
         wrote(pending, writer.encode(target, Arrivals.PENDING, hlc), target.vv());

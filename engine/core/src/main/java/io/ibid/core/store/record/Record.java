@@ -259,7 +259,12 @@ public final class Record {
 
     /** Decodes a live document without the slots that its value expresses. It has all removals, and is never stored. */
     public Document withoutValue() {
-        return guarded(() -> tail().documentWithout(view(), Path.ROOT, new Dot[view().leafCount()]));
+        return withoutValue(() -> {});
+    }
+
+    /** @param check see {@link #document(Runnable)} */
+    public Document withoutValue(Runnable check) {
+        return guarded(() -> tail().checking(check).documentWithout(view(), Path.ROOT, new Dot[view().leafCount()]));
     }
 
     TailReader tail() {

@@ -218,12 +218,16 @@ final class TailReader {
 
     /** Reads the exceptions, with which the tail ends. */
     private void exceptions(Slots slots, DotCodec dots) {
-        for (int i = RecordFlags.has(flags, TailWriter.EXCEPTIONS) ? in.count(5) : 0; i > 0; i--) {
-            SlotKey key = CellCodec.readKey(in);
-            int before = slots.size();
-            slots.put(key, exception(key, dots));
-            if (slots.size() == before) {
-                throw new MalformedException("The slot " + key + " appears twice in the record");
+        if (RecordFlags.has(flags, TailWriter.EXCEPTIONS)) {
+            int count = in.count(5);
+            Slots listed = new Slots(Math.max(1, count));
+            for (int i = 0; i < count; i++) {
+                beforeField.run();
+                SlotKey key = CellCodec.readKey(in);
+                listed.put(key, exception(key, dots));
+            }
+            if (listed.size() < count || !slots.addAll(listed)) {
+                throw new MalformedException("A slot appears twice in the record");
             }
         }
         in.expectEnd();
