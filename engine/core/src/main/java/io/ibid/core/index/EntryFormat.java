@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The format of one index's entries (docs/internals/storage.md). Immutable.
+ * The format of one index's entries (docs/internals/storage.md). Immutable, apart from its {@link DateOffsets}.
  *
  * <p>A key consists of the table, the index number, the bodies of the values and the document id. An entry's value is
  * usually empty. Otherwise it holds the flags of {@link Entry}, and the suffix that distinguishes {@code 1} from
@@ -32,6 +32,7 @@ public final class EntryFormat {
     private final IndexShape shape;
     private final byte[] prefix;
     private final boolean[] descending;
+    private final DateOffsets dateOffsets = new DateOffsets(this);
 
     EntryFormat(int number, IndexShape shape) {
         this.shape = shape;
@@ -54,6 +55,10 @@ public final class EntryFormat {
 
     public IndexShape shape() {
         return shape;
+    }
+
+    public DateOffsets dateOffsets() {
+        return dateOffsets;
     }
 
     /** Returns the number of values in an entry's key. */
@@ -111,6 +116,7 @@ public final class EntryFormat {
 
     /** Returns the entry of a loose document, with flags. */
     public Entry loose(DocumentId id, int flags) {
+        dateOffsets.noteLooseDocument();
         byte[] key = new ByteWriter(prefix.length + 1 + id.orderedKey().length)
                 .bytes(prefix)
                 .u8(LOOSE)

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** Builds one index entry, one index key after the other. */
 public final class EntryWriter {
 
+    /** A string follows its one byte of type. */
+    private static final int DATE_COLON_AT = 1 + "2026-03-15T10".length();
+
     private final EntryFormat format;
     private final ByteWriter out = new ByteWriter(64);
     private final OrderedTupleWriter tuple = OrderedTupleWriter.truncating(out);
@@ -22,12 +25,24 @@ public final class EntryWriter {
 
     /** Appends the value of the next index key; null means MISSING. */
     public void add(@Nullable View value) {
-        tuple.append(value, format.isDescending(keys++));
+        int start = out.size();
+        boolean isDescending = format.isDescending(keys++);
+        tuple.append(value, isDescending);
+        if (value != null && mayBeDate(start, isDescending)) {
+            format.dateOffsets().note(value.toValue());
+        }
     }
 
     /** Appends the value of the next index key. */
     public void add(Value value) {
         tuple.append(value, format.isDescending(keys++));
+        format.dateOffsets().note(value);
+    }
+
+    /** Looks for the colon of a date's time in the appended bytes, so that no other value is decoded. */
+    private boolean mayBeDate(int start, boolean isDescending) {
+        int colon = start + DATE_COLON_AT;
+        return colon < out.size() && out.from(colon).u8() == (isDescending ? ~':' & 0xff : ':');
     }
 
     /** Returns an entry of an array index. No statement decodes its element, so it needs no suffix. */

@@ -86,7 +86,7 @@ public final class SpanRange {
     }
 
     /** Returns the least key that is greater than all keys with this prefix. */
-    private static byte[] after(byte[] key) {
+    static byte[] after(byte[] key) {
         byte[] end = key.clone();
         int last = end.length - 1;
         while (++end[last] == 0) {

@@ -32,7 +32,10 @@ final class ConditionFilter implements RowFilter {
     }
 
     ConditionFilter(Expression bound, String text, Value.Struct arguments, ClockTimes times) {
-        Compiler compiler = Compiler.forFilter(text, times);
+        this(bound, text, arguments, Compiler.forFilter(text, times));
+    }
+
+    ConditionFilter(Expression bound, String text, Value.Struct arguments, Compiler compiler) {
         condition = compiler.compile(bound);
         layout = compiler.layout(1);
         caches = new Object[layout.caches()];

@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import io.ibid.core.query.function.DateOrder;
 import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.expression.Compiler;
 import io.ibid.core.query.function.LikePattern;
@@ -176,8 +177,8 @@ final class Criteria {
         }
         return switch (operator) {
             case EQUAL -> List.of(new Criterion.OneOf(path, List.of(value)));
-            case LESS, LESS_EQUAL -> List.of(new Criterion.Within(path, null, value));
-            default -> List.of(new Criterion.Within(path, value, null));
+            case LESS, LESS_EQUAL -> List.of(range(path, null, value));
+            default -> List.of(range(path, value, null));
         };
     }
 
@@ -251,7 +252,15 @@ final class Criteria {
         if (low == null || high == null) {
             return null;
         }
-        return Truth.isAbsent(low) || Truth.isAbsent(high) ? List.of() : List.of(new Criterion.Within(path, low, high));
+        return Truth.isAbsent(low) || Truth.isAbsent(high) ? List.of() : List.of(range(path, low, high));
+    }
+
+    /** Includes the dates of other offsets whose text lies beyond a bound. */
+    private static Criterion range(Path path, @Nullable Value low, @Nullable Value high) {
+        return new Criterion.Within(
+                path,
+                low != null && DateOrder.isZoned(low) ? DateOrder.textBefore(low) : low,
+                high != null && DateOrder.isZoned(high) ? DateOrder.textAfter(high) : high);
     }
 
     private @Nullable Value constant(Expression expression) {

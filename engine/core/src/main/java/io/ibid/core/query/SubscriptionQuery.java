@@ -73,6 +73,10 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
     private volatile Value.@Nullable Binary digest;
     private volatile @Nullable String argumentsJson;
     private final @Nullable ConditionFilter condition;
+
+    /** Whether a statement would select other dates than this query does, which an older peer has written. */
+    private final boolean ordersDatesByText;
+
     private final Criteria.Alternatives criteria;
     private final FieldUse read;
     private final List<String> warnings;
@@ -82,6 +86,7 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
             String canonicalText,
             Value.Struct arguments,
             @Nullable ConditionFilter condition,
+            boolean ordersDatesByText,
             Criteria.Alternatives criteria,
             FieldUse read,
             List<String> warnings) {
@@ -94,6 +99,7 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
         this.canonicalArguments = Cbor.encode(arguments);
         this.sizeBytes = canonicalText.getBytes(StandardCharsets.UTF_8).length + canonicalArguments.length;
         this.condition = condition;
+        this.ordersDatesByText = ordersDatesByText;
     }
 
     /**
@@ -104,7 +110,7 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
      *     {@link Statement#prepare}
      */
     public static SubscriptionQuery prepare(String text, StatementOptions options, Value.Struct arguments) {
-        return prepare(text, options, arguments, Parser.SHALLOW);
+        return new Builder(text, options, arguments, /* isCanonical= */ false).query();
     }
 
     /**
@@ -122,24 +128,19 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
         return query;
     }
 
-    private static SubscriptionQuery prepare(
-            String text, StatementOptions options, Value.Struct arguments, int nestingMax) {
-        return new Builder(text, options, arguments, nestingMax).query();
-    }
-
     /** Rebuilds a query from its {@link #canonicalText} and {@link #arguments}, on this peer or another. */
     public static SubscriptionQuery ofCanonical(String canonicalText, Value.Struct arguments) {
         boolean strict = canonicalText.startsWith(STRICT_HEAD);
         String text = strict ? canonicalText.substring(STRICT_HEAD.length()) : canonicalText;
-        return prepare(
-                text, strict ? StatementOptions.STRICT : StatementOptions.FLEXIBLE, arguments, CANONICAL_NESTING_MAX);
+        return new Builder(
+                text, strict ? StatementOptions.STRICT : StatementOptions.FLEXIBLE, arguments, /* isCanonical= */ true).query();
     }
 
     /** The inputs and steps of preparing one query. */
-    private record Builder(String text, StatementOptions options, Value.Struct arguments, int nestingMax) {
+    private record Builder(String text, StatementOptions options, Value.Struct arguments, boolean isCanonical) {
 
         SubscriptionQuery query() {
-            Parser.Parsed parsed = Parser.parseWithWarnings(text, nestingMax);
+            Parser.Parsed parsed = Parser.parseWithWarnings(text, isCanonical ? CANONICAL_NESTING_MAX : Parser.SHALLOW);
             if (!(parsed.command() instanceof Command.Select select)) {
                 throw unsupported("non-SELECT statement", 0);
             }
@@ -156,11 +157,15 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
             LinkedHashMap<String, String> canonicalNames = new LinkedHashMap<>();
             String canonical = head(term);
             ConditionFilter condition = null;
+            boolean ordersDatesByText = false;
             if (where != null) {
                 requireDeterministic(where);
                 // Older peers cannot parse a key in brackets.
                 where = Binder.resolveKeys(where, text, arguments);
-                condition = new ConditionFilter(where, text, arguments);
+                Expression byTime = new DateComparisons(part -> ConditionFilter.constant(part, text, arguments)).spelledOut(where);
+                ordersDatesByText = isCanonical && !byTime.equals(where);
+                where = isCanonical ? where : byTime;
+                condition = new ConditionFilter(where, text, arguments, Compiler.forCanonicalText(text));
                 if (condition.holdsAlways()) {
                     condition = null;
                 } else {
@@ -176,6 +181,7 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
                     canonical,
                     canonicalArguments.build(),
                     condition,
+                    ordersDatesByText,
                     where == null
                             ? Criteria.Alternatives.NONE
                             : Criteria.Alternatives.of(where, part -> ConditionFilter.constant(part, text, arguments)),
@@ -400,12 +406,15 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
 
     /**
      * Runs the query as a statement, and returns the ids of at most {@code max} visible documents that it selects.
-     * Returns null if the statement fails, or costs more than a few steps per document; {@link #matches} may succeed
+     * Returns null if the statement would select others, fails, or costs more than a few steps per document; {@link #matches} may succeed
      * even then.
      *
      * @param documentsMax the steps are granted for at most so many documents
      */
     public @Nullable List<DocumentId> selectIds(Source source, int max, long documentsMax) {
+        if (ordersDatesByText) {
+            return null;
+        }
         String text = "SELECT _id" + canonicalText.substring(canonicalText.indexOf(" FROM "));
         StatementOptions options = typing().strict() ? StatementOptions.STRICT : StatementOptions.FLEXIBLE;
         Limits limits = new FilterLimits(STEPS_PER_DOCUMENT * Math.min(documentsMax, source.count(collection())));

@@ -36,6 +36,12 @@ class ConstantArgumentTest {
             array_except(tags, :list) = tags               | 2000
             k IN array_distinct(:list)                     | 2000
             array_contains_any(tags, array_reverse(:list)) | 2000
+            k IN array_put(:list, 'k1')                    | 2001
+            k IN array_flatten([:list, :list], 1)          | 2000
+            k IN ARRAY lower(v) FOR v IN :list END         | 2000
+            k = 'k1' OR ANY v IN :list SATISFIES v = '' END | 1
+            k = 'k1' OR regexp_like(joinstr('', :list), 'k.*x') | 1
+            k = 'k1' OR joinstr('', :list) LIKE '%x_%'     | 1
             """)
     void a_long_list_is_not_read_for_each_row(String condition, int matches) {
         MapStore store = new MapStore();
@@ -47,6 +53,12 @@ class ConstantArgumentTest {
                 .execute((Source) store, Value.Struct.EMPTY.with("list", LIST), Limits.of(0, 1 << 26))) {
             assertThat(result.rest()).hasSize(matches);
         }
+    }
+
+    @Test
+    void a_loop_over_an_argument_sees_each_value_of_an_enclosing_loop() {
+        assertThat(new Dql().value("ARRAY (ARRAY a + b FOR b IN :l END) FOR a IN :l END", "{\"l\":[1,2]}"))
+                .isEqualTo("[[2,3],[3,4]]");
     }
 
     @Test

@@ -2,6 +2,11 @@ package io.ibid.core.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Collectors;
+import io.ibid.core.value.Value;
+import io.ibid.core.value.Json;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.query.data.StructRow;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,15 +81,60 @@ class DateOrderTest {
                 "SELECT at FROM %s ORDER BY at DESC LIMIT 2",
                 "SELECT MIN(at) FROM %s",
                 "SELECT array_agg(_id ORDER BY at) FROM %s",
-                "SELECT COUNT(*) FROM %s WHERE at > '2026-08-22T00:30:00Z'",
-                "SELECT _id FROM %s WHERE at > '2026-08-22T08:00:00+09:00'",
-                "SELECT _id FROM %s WHERE at BETWEEN '2026-08-22T00:00:00Z' AND '2026-08-23T00:00:00Z'",
-                "DELETE FROM %s WHERE at < '2026-08-22T00:30:00+09:00' OR at > '2026-08-22T00:30:00Z'"
+                "SELECT _id FROM %s ORDER BY at LIMIT 1",
+                "SELECT _id FROM %s ORDER BY at DESC, n LIMIT 1",
+                "DELETE FROM %s ORDER BY at LIMIT 1"
             })
     void an_order_of_text_against_time_fails(String statement) {
         Dql dql = indexed(TOKYO_FIRST);
         assertThat(dql.error(statement.formatted("t USE INDEX ''"))).contains("different offsets", "date_cast");
         assertThat(dql.error(statement.formatted("t USE INDEX 'by_at'"))).contains("different offsets");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            at > '2026-08-21T20:00:00Z'                                        | 2
+            at < '2026-08-21T20:00:00Z'                                        | 1
+            '2026-08-21T16:00:00Z' >= at                                       | 1
+            at > '2026-08-22T08:00:00+09:00'                                   | 2
+            at >= '2026-08-22T00:30:00Z'                                       | ""
+            NOT at < '2026-08-21T20:00:00Z' AND _id > 0                        | 2
+            at BETWEEN '2026-08-21T15:00:00Z' AND '2026-08-21T17:00:00Z'       | 1
+            at NOT BETWEEN '2026-08-21T15:00:00Z' AND '2026-08-21T17:00:00Z'   | 2
+            _id > 0 AND at < date_add('2026-08-21T10:00:00Z', 'hour', 10)      | 1
+            at < due                                                           | 1
+            """)
+    void scans_indexes_and_subscriptions_compare_by_time(String condition, String expected) {
+        String documents = TOKYO_FIRST.replace("}", ", \"due\": \"2026-08-21T20:00:00Z\"}");
+        Dql dql = indexed(documents);
+        assertThat(ids(dql, "t USE INDEX ''", condition)).isEqualTo(expected);
+        assertThat(ids(dql, "t USE INDEX 'by_at'", condition)).isEqualTo(expected);
+
+        SubscriptionQuery own = subscription("SELECT * FROM t WHERE " + condition);
+        SubscriptionQuery sent = SubscriptionQuery.ofCanonical(own.canonicalText(), own.arguments());
+        assertThat(sent).isEqualTo(own).isEqualTo(subscription(own.canonicalText()));
+        assertThat(selected(own, documents)).isEqualTo(selected(sent, documents)).isEqualTo(expected);
+    }
+
+    @Test
+    void the_subscription_of_an_older_peer_keeps_the_order_of_text() {
+        SubscriptionQuery sent =
+                SubscriptionQuery.ofCanonical("SELECT * FROM t WHERE at > '2026-08-22T00:30:00Z'", Value.Struct.EMPTY);
+        assertThat(selected(sent, TOKYO_FIRST)).isEqualTo("1");
+        assertThat(sent.selectIds(new MapStore(), 10, 10)).isNull();
+    }
+
+    private static SubscriptionQuery subscription(String text) {
+        return SubscriptionQuery.prepare(text, StatementOptions.FLEXIBLE, Value.Struct.EMPTY);
+    }
+
+    private static String selected(SubscriptionQuery query, String documents) {
+        return ((Value.Array) Json.parse(documents))
+                .elements().stream()
+                        .map(Value.Struct.class::cast)
+                        .filter(document -> query.matches(StructRow.of(document, query.typing())))
+                        .map(document -> Json.write(document.get("_id")))
+                        .collect(Collectors.joining());
     }
 
     @Test

@@ -317,7 +317,7 @@ public final class AccessChooser {
                     List.of(Span.ALL), correlated.keys(), 0, correlated.covered(), correlated.includeMissing());
         }
         try {
-            return IndexSpans.of(index, conditions, scope, access.directives());
+            return IndexSpans.of(index, conditions, source, scope, access.directives());
         } catch (IbidException failure) {
             return null;
         }

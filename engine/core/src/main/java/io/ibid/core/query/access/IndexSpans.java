@@ -1,5 +1,8 @@
 package io.ibid.core.query.access;
 
+import io.ibid.core.query.function.DateOrder;
+import io.ibid.core.query.data.Source;
+import io.ibid.core.query.plan.NearDates;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Navigation;
 import io.ibid.core.query.data.Row;
@@ -32,13 +35,21 @@ public record IndexSpans(List<Span> spans, int keys, int fixedKeys, boolean[] co
      * @param conditions the conditions, all of which must be met
      * @param scope the scope in which the conditions' operands are evaluated
      */
-    public static IndexSpans of(IndexShape index, List<Restriction> conditions, Scope scope, Directives directives) {
+    public static IndexSpans of(IndexShape index, List<Restriction> conditions, Source source, Scope scope, Directives directives) {
         boolean[] covered = new boolean[conditions.size()];
         List<Ranges> used = new ArrayList<>();
         int fixed = 0;
         int count = 1;
         for (IndexShape.Key key : index.keys()) {
-            Ranges ranges = ranges(key.path(), conditions, scope, directives, covered, count);
+            NearDates near = (date, minutes) -> {
+                List<Ranges> keys = new ArrayList<>(used);
+                keys.add(NearDates.around(date));
+                List<Span> around = new ArrayList<>();
+                add(around, index, keys, 0, new ArrayList<>());
+                return DateOrder.isDate(date)
+                        && around.stream().allMatch(span -> source.hasOnlyOffset(index, span, minutes, scope.limits));
+            };
+            Ranges ranges = ranges(key.path(), conditions, scope, directives, near, covered, count);
             if (ranges == null) {
                 break;
             }
@@ -66,12 +77,13 @@ public record IndexSpans(List<Span> spans, int keys, int fixedKeys, boolean[] co
             List<Restriction> conditions,
             Scope scope,
             Directives directives,
+            NearDates near,
             boolean[] covered,
             int spansBefore) {
         List<Ranges> sets = new ArrayList<>();
         List<Integer> exact = new ArrayList<>();
         for (int i = 0; i < conditions.size(); i++) {
-            Ranges ranges = conditions.get(i).ranges(path, scope, directives.inListMax());
+            Ranges ranges = conditions.get(i).ranges(path, scope, directives.inListMax(), near);
             if (ranges != null) {
                 sets.add(ranges);
                 if (ranges.exact()) {

@@ -72,7 +72,7 @@ public final class Cursors {
         if (selection.readsOwnValues() && scope.limits.peer().isApplication()) {
             ownFields = source.ownFields(scope.limits.peer().userId());
         }
-        return DateOrderCursor.over(open(plan), plan, selection.sortKeys(), scope);
+        return DateOrderCursor.over(plan, selection.sortKeys(), this, source, scope);
     }
 
     /** Lets scans return the documents that violate their schema, so that a mutation can repair or remove them. */
@@ -185,7 +185,7 @@ public final class Cursors {
     IndexCursor indexScan(Plan.IndexScan scan, @Nullable IdFilter idFilter, Plan owner) {
         List<Span> spans = switch (scan.spans()) {
             case Plan.Spans.Known(List<Span> known) -> known;
-            case Plan.Spans.Correlated correlated -> correlated(scan, correlated, scope);
+            case Plan.Spans.Correlated correlated -> correlated(scan, correlated, source, scope);
         };
         readsDocuments(scan.index(), scan.term());
         return new IndexCursor(scan, spans, source, scope, idFilter, profiler.meter(scan, owner));
@@ -203,8 +203,8 @@ public final class Cursors {
     }
 
     /** Returns the spans for the current rows of the earlier FROM terms. */
-    static List<Span> correlated(Plan.IndexScan scan, Plan.Spans.Correlated correlated, Scope scope) {
-        return IndexSpans.of(scan.shape(), correlated.conditions(), scope, correlated.directives())
+    static List<Span> correlated(Plan.IndexScan scan, Plan.Spans.Correlated correlated, Source source, Scope scope) {
+        return IndexSpans.of(scan.shape(), correlated.conditions(), source, scope, correlated.directives())
                 .inDirection(scan.order().reverse());
     }
 
@@ -224,9 +224,11 @@ public final class Cursors {
         Typing typing =
                 scan.term().isUndelivered() ? Typing.FLEXIBLE : scan.term().typing();
         List<Value.Struct> rows = systemRows(scan.term());
-        FieldTest key = scan.key();
-        if (key != null && rows instanceof RereadRows reread && !rows.isEmpty()) {
-            rows = reread.candidates(key.path(), key.operands().getFirst().evaluate(scope));
+        if (rows instanceof RereadRows reread && !rows.isEmpty()) {
+            for (FieldTest key : scan.keys()) {
+                List<Value.Struct> found = reread.candidates(key.path(), key.operands().getFirst().evaluate(scope));
+                rows = found.size() < rows.size() ? found : rows;
+            }
         }
         return new IteratorCursor(rows.iterator(), typing, scope, scan.index());
     }

@@ -160,7 +160,7 @@ final class IndexCursor implements Cursor {
         if (idFilter != null || !(scan.spans() instanceof Plan.Spans.Correlated now)) {
             return false;
         }
-        spans = Cursors.correlated(scan, now, scope);
+        spans = Cursors.correlated(scan, now, source, scope);
         nextSpan = 0;
         reading = false;
         return true;

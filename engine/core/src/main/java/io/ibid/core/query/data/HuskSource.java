@@ -73,6 +73,11 @@ public record HuskSource(Source all, WorkLimits limits) implements Source {
     }
 
     @Override
+    public boolean hasOnlyOffset(IndexShape index, Span span, int minutes, WorkLimits limits) {
+        return all.hasOnlyOffset(index, span, minutes, limits);
+    }
+
+    @Override
     public long estimate(IndexShape index, Span span) {
         return all.estimate(index, span);
     }

@@ -115,6 +115,11 @@ public record RestrictedSource(Source source, DocumentAccess access, WorkLimits 
     }
 
     @Override
+    public boolean hasOnlyOffset(IndexShape index, Span span, int minutes, WorkLimits limits) {
+        return access.mayReadAll(index.collection()) && source.hasOnlyOffset(index, span, minutes, limits);
+    }
+
+    @Override
     public long estimate(IndexShape index, Span span) {
         return access.mayReadAll(index.collection()) ? source.estimate(index, span) : nominal(span);
     }

@@ -71,6 +71,14 @@ public interface Source {
      */
     IndexRows scanIndex(IndexShape index, Span span, boolean reverse, Typing typing, WorkLimits limits);
 
+    /**
+     * Returns true only if every date that bounds can find in a span of an index has this offset, and the usual form.
+     * Only the first call for a span takes more than constant time.
+     */
+    default boolean hasOnlyOffset(IndexShape index, Span span, int minutes, WorkLimits limits) {
+        return false;
+    }
+
     /** Opens an index that {@link IndexCatalogue#inverted} lists. */
     default InvertedReader openInverted(IndexShape index, Typing typing, WorkLimits limits) {
         throw new AssertionError("not an index of this source: " + index);

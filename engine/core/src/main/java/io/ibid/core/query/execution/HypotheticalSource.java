@@ -63,6 +63,11 @@ final class HypotheticalSource implements Source {
     }
 
     @Override
+    public boolean hasOnlyOffset(IndexShape index, Span span, int minutes, WorkLimits limits) {
+        return added.contains(index) || source.hasOnlyOffset(index, span, minutes, limits);
+    }
+
+    @Override
     public long estimate(IndexShape index, Span span) {
         if (!added.contains(index)) {
             return source.estimate(index, span);

@@ -6,10 +6,10 @@ import io.ibid.core.value.Value;
 
 /** The ways in which the comparison operators treat dates that are strings. See {@link DateOrder}. */
 enum Comparisons {
-    /** By their text, as every peer evaluates a subscription. */
-    OF_FILTERS,
-    /** By their text, unless their times contradict it. */
-    OF_STATEMENTS,
+    /** By their text, as peers of all releases evaluate the canonical text of a subscription. */
+    BY_TEXT,
+    /** By their times if their offsets differ, and otherwise by their text. */
+    ACROSS_OFFSETS,
     /** By their times. */
     WITH_CLOCK;
 
@@ -21,16 +21,16 @@ enum Comparisons {
 
     Value less(Value a, Value b) {
         return switch (this) {
-            case OF_FILTERS -> Comparison.less(a, b);
-            case OF_STATEMENTS -> DateOrder.less(a, b);
+            case BY_TEXT -> Comparison.less(a, b);
+            case ACROSS_OFFSETS -> DateOrder.less(a, b);
             case WITH_CLOCK -> Comparison.less(DateOrder.comparableWith(b, a), DateOrder.comparableWith(a, b));
         };
     }
 
     Value lessOrEqual(Value a, Value b) {
         return switch (this) {
-            case OF_FILTERS -> Comparison.lessOrEqual(a, b);
-            case OF_STATEMENTS -> DateOrder.lessOrEqual(a, b);
+            case BY_TEXT -> Comparison.lessOrEqual(a, b);
+            case ACROSS_OFFSETS -> DateOrder.lessOrEqual(a, b);
             case WITH_CLOCK -> Comparison.lessOrEqual(DateOrder.comparableWith(b, a), DateOrder.comparableWith(a, b));
         };
     }

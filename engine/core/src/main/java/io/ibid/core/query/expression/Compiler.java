@@ -47,24 +47,34 @@ public final class Compiler {
     private boolean hasVolatileCall;
     private boolean isAfterSave;
     private int variables;
+
+    // These two count some of the unknowns.
+    private int argumentReads;
+    private int variableReads;
+
     private int caches;
     private int reads;
     private int functionCalls;
 
     /** Returns a compiler for a statement. */
     public Compiler(String text, Warnings warnings) {
-        this(text, warnings, ClockTimes.CALLED, Comparisons.OF_STATEMENTS);
+        this(text, warnings, ClockTimes.CALLED, Comparisons.ACROSS_OFFSETS, /* isForFilter= */ false);
     }
 
     /** Returns a compiler for a condition that selects documents in the background, where nobody would see an error. */
     public static Compiler forFilter(String text, ClockTimes times) {
-        return new Compiler(text, new Warnings(), times, Comparisons.OF_FILTERS);
+        return new Compiler(text, new Warnings(), times, Comparisons.ACROSS_OFFSETS, /* isForFilter= */ true);
     }
 
-    private Compiler(String text, Warnings warnings, ClockTimes times, Comparisons comparisons) {
+    /** As {@link #forFilter}, for the canonical text of a subscription, which compares all strings by their text. */
+    public static Compiler forCanonicalText(String text) {
+        return new Compiler(text, new Warnings(), ClockTimes.CALLED, Comparisons.BY_TEXT, /* isForFilter= */ true);
+    }
+
+    private Compiler(String text, Warnings warnings, ClockTimes times, Comparisons comparisons, boolean isForFilter) {
         this.text = text;
         this.warnings = warnings;
-        this.isForFilter = comparisons == Comparisons.OF_FILTERS;
+        this.isForFilter = isForFilter;
         constants = newConstants();
         calls = new CallCompiler(this);
         operators = new OperatorCompiler(this, calls, times, comparisons);
@@ -169,6 +179,12 @@ public final class Compiler {
         unknowns++;
     }
 
+    /** Declares that the current node binds or reads the variable of a loop. */
+    void markVariable() {
+        unknowns++;
+        variableReads++;
+    }
+
     /** Returns whether the expression reads no row. It may read parameters, which differ between executions. */
     public static boolean isRowIndependent(Expression expression) {
         return !Trees.any(
@@ -214,7 +230,15 @@ public final class Compiler {
 
     public Evaluator compile(Expression expression) {
         int before = unknowns;
+        int argumentsBefore = argumentReads;
+        int variablesBefore = variableReads;
         Evaluator evaluator = node(expression);
+        int ownVariables = loops.isInsideLoop() ? 0 : variableReads - variablesBefore;
+        boolean readsOnlyArguments = unknowns - before == argumentReads - argumentsBefore + ownVariables;
+        // A filter's caches outlive its memory account.
+        if (unknowns != before && readsOnlyArguments && !isForFilter && isCostly(expression)) {
+            return new EvaluatedOnce(evaluator, newCache());
+        }
         if (unknowns != before || evaluator instanceof Evaluator.Constant || folding.isExhausted()) {
             return evaluator;
         }
@@ -224,6 +248,18 @@ public final class Compiler {
             // The failure is an error of the statement only if the expression is ever evaluated.
             return evaluator;
         }
+    }
+
+    /** Returns whether the work can grow with an argument. A {@link FunctionCall} keeps its result by itself. */
+    private static boolean isCostly(Expression expression) {
+        return expression instanceof Expression.Quantified
+                || expression instanceof Expression.ArrayComprehension
+                || expression instanceof Expression.ObjectComprehension
+                || expression instanceof Expression.ArrayLiteral
+                || expression instanceof Expression.ObjectLiteral
+                || expression instanceof Expression.Cast
+                || expression instanceof Expression.Match
+                || (expression instanceof Expression.Call call && call.name().equalsIgnoreCase("regexp_like"));
     }
 
     /** Compiles an expression that has been compiled before, without repeating its warnings. */
@@ -258,7 +294,7 @@ public final class Compiler {
                 yield scope -> scope.document(term, uncountedBytes);
             }
             case Expression.Variable variable -> {
-                unknowns++;
+                markVariable();
                 int slot = variable.slot();
                 yield scope -> scope.visit(scope.variables[slot]);
             }
@@ -363,6 +399,7 @@ public final class Compiler {
 
     private Evaluator parameter(Expression.Parameter parameter) {
         unknowns++;
+        argumentReads++;
         parameterPlaces.putIfAbsent(parameter.name(), parameter.at());
         int slot = parameterSlots.computeIfAbsent(parameter.name(), name -> parameterSlots.size());
         return scope -> scope.visit(scope.parameters[slot]);

@@ -53,13 +53,13 @@ final class FunctionCall implements Evaluator {
         this.at = at;
         this.countsText = compiler.newCall() > UNCOUNTED_CALLS;
         // A filter's caches outlive its memory account.
-        boolean isConstant = function.isFoldable()
+        boolean isConstant = function.deterministic()
                 && !compiler.isForFilter()
                 && written.stream().allMatch(Compiler::isRowIndependent);
         this.resultCache = isConstant ? compiler.newCache() : NO_CACHE;
         this.indexCaches = new int[function.looksUp() && !isConstant ? arguments.length : 0];
         for (int i = 0; i < indexCaches.length; i++) {
-            indexCaches[i] = Compiler.isRowIndependent(written.get(i)) ? compiler.newCache() : NO_CACHE;
+            indexCaches[i] = Compiler.isRowIndependent(written.get(i)) || arguments[i] instanceof EvaluatedOnce ? compiler.newCache() : NO_CACHE;
         }
     }
 
@@ -69,7 +69,7 @@ final class FunctionCall implements Evaluator {
         for (int i = 0; i < values.length; i++) {
             values[i] = arguments[i].evaluate(scope);
         }
-        boolean isCached = exists(resultCache, scope);
+        boolean isCached = exists(resultCache, scope) && (function.isFoldable() || scope.elementNotes() == null);
         if (isCached && scope.caches[resultCache] instanceof CachedResult last && last.isFor(values)) {
             return scope.visit(last.result);
         }

@@ -25,6 +25,10 @@ final class LoopCompiler {
         this.compiler = compiler;
     }
 
+    boolean isInsideLoop() {
+        return depth > 0;
+    }
+
     Evaluator choice(Expression.Case choice) {
         Evaluator subject = choice.subject() == null ? null : compiler.compile(choice.subject());
         List<Evaluator> conditions = new ArrayList<>();
@@ -218,7 +222,7 @@ final class LoopCompiler {
 
     private CompiledLoop enter(Expression.Loop loop) {
         // A loop over constants is not folded, because its variables have no slots outside an execution.
-        compiler.markUnknown();
+        compiler.markVariable();
         Evaluator source = compiler.compile(loop.source());
         int variable = Expression.Loop.variableSlot(depth);
         int index = Expression.Loop.indexSlot(depth);

@@ -1,5 +1,6 @@
 package io.ibid.core.query.expression;
 
+import java.util.BitSet;
 import io.ibid.core.query.data.MisfitListener;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
@@ -71,6 +72,8 @@ public final class Scope implements Invocation, MisfitListener {
 
     /** The recent search queries. Their number is bounded, because each document may supply its own. */
     private @Nullable Map<String, SearchMatcher> searches;
+
+    private @Nullable CodePoints codePoints;
 
     /** Null unless an UPDATE is computing what it assigns. Its WHERE and RETURNING evaluate as in a SELECT. */
     public @Nullable ElementNotes elementNotes;
@@ -334,6 +337,19 @@ public final class Scope implements Invocation, MisfitListener {
     @Override
     public @Nullable ElementIndex constantIndex(int argument, Value.Array array) {
         return call == null ? null : call.constantIndex(argument, array, this);
+    }
+
+    private record CodePoints(String characters, BitSet set) {}
+
+    @Override
+    public BitSet codePointsOf(String characters) {
+        CodePoints last = codePoints;
+        if (last == null || !last.characters.equals(characters)) {
+            last = new CodePoints(characters, new BitSet());
+            characters.codePoints().forEach(last.set::set);
+            codePoints = last;
+        }
+        return last.set;
     }
 
     @Override

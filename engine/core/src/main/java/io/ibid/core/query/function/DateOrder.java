@@ -9,9 +9,9 @@ import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The order of dates that are strings. Indexes and remote peers order strings by their text, which is the order of time
- * only within one offset. So a comparison with the clock goes by the instants, and any other order fails where the text
- * contradicts the time. See docs/internals/decisions/queries.md.
+ * The order of dates that are strings. Indexes order strings by their text, which is the order of time only within one
+ * offset. So dates with different offsets compare by their instants, and a sort fails where the text contradicts the
+ * time. See docs/internals/decisions/queries.md.
  */
 public final class DateOrder {
     /** Every date that is a string sorts after this one, and before {@link #AFTER_ALL}. */
@@ -30,15 +30,34 @@ public final class DateOrder {
         return moment == null ? value : Value.of(moment.epochMs());
     }
 
+    /** Returns whether the value is a date, be it a string or a number. */
+    public static boolean isDate(Value value) {
+        return Moment.of(value) != null;
+    }
+
     /** Returns whether the value is a string that is a date with a zone. */
     public static boolean isZoned(Value value) {
         return zoned(value) != null;
     }
 
-    /** Returns whether the value is a string that is a date with an offset other than that of UTC. */
-    public static boolean isOutsideUtc(Value value) {
+    /** Returns the offset of a string that is a date with a zone, and null for any other value. */
+    public static @Nullable Integer offsetMinutes(Value value) {
         Moment moment = zoned(value);
-        return moment != null && !moment.time().getOffset().equals(ZoneOffset.UTC);
+        return moment == null ? null : moment.time().getOffset().getTotalSeconds() / 60;
+    }
+
+    /** Returns whether a date has a capital T before its time, like the results of {@link #minuteNear}. */
+    public static boolean hasUsualForm(Value date) {
+        return ((Value.Text) date).value().charAt("2026-03-15".length()) == 'T';
+    }
+
+    /** Returns the text with which the UTC dates of a later or earlier minute begin. */
+    public static Value minuteNear(Value date, int minutes, Value otherwise) {
+        Moment moment = Moment.of(date);
+        Moment near = moment == null ? null : Moment.ofEpochMs(moment.epochMs() + minutes * 60_000L);
+        return near == null
+                ? otherwise
+                : Value.of(near.time().toLocalDateTime().withSecond(0).withNano(0).toString());
     }
 
     /** Returns false only if the value is no date with a zone. It parses nothing. */
@@ -122,26 +141,14 @@ public final class DateOrder {
         return order;
     }
 
-    /**
-     * Returns {@code a < b}.
-     *
-     * @throws IbidException if they are dates with different offsets, whose times give the other result
-     */
     public static Value less(Value a, Value b) {
-        return checked(a, b, 0, Comparison.less(a, b));
+        return mayDifferInOffset(a, b) ? Value.of(byTime(a, b, ValueOrder.compare(a, b)) < 0) : Comparison.less(a, b);
     }
 
-    /** As {@link #less}, for {@code a <= b}. */
     public static Value lessOrEqual(Value a, Value b) {
-        return checked(a, b, 1, Comparison.lessOrEqual(a, b));
-    }
-
-    private static Value checked(Value a, Value b, int trueBelow, Value byText) {
-        if (mayDifferInOffset(a, b)
-                && (Integer.signum(byTime(a, b, ValueOrder.compare(a, b))) < trueBelow) != Truth.isTrue(byText)) {
-            throw contradiction(a, b);
-        }
-        return byText;
+        return mayDifferInOffset(a, b)
+                ? Value.of(byTime(a, b, ValueOrder.compare(a, b)) <= 0)
+                : Comparison.lessOrEqual(a, b);
     }
 
     /** Returns false only if the values are not two dates with different offsets. It parses nothing. */
@@ -168,7 +175,7 @@ public final class DateOrder {
         return new IbidException(
                 ErrorCode.QUERY_EVALUATION,
                 "the dates " + quoted(a) + " and " + quoted(b) + " have different offsets, and their text gives another"
-                        + " order than their time; compare or sort date_cast(d) for the time, or substr(d, 0, 19) for"
+                        + " order than their time; sort by date_cast(d) for the time, or by substr(d, 0, 19) for"
                         + " the local time");
     }
 

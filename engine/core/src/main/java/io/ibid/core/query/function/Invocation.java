@@ -1,5 +1,6 @@
 package io.ibid.core.query.function;
 
+import java.util.BitSet;
 import io.ibid.core.search.SearchMatcher;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
@@ -29,6 +30,9 @@ public interface Invocation {
 
     /** Returns the matcher for a search query. An execution parses each query once, and warns if it is too long. */
     SearchMatcher searchMatcher(String query);
+
+    /** Returns the code points of a string. An execution keeps those of the last string. */
+    BitSet codePointsOf(String characters);
 
     /** Returns where the array functions of an assignment report what they do. It is null in other expressions. */
     @Nullable

@@ -2,7 +2,6 @@ package io.ibid.core.query.function;
 
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
-import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
 
@@ -31,7 +30,7 @@ final class PaddingFunctions {
             return in.wrongType(name);
         }
         IntPredicate isTrimmed =
-                arguments.length == 2 ? oneOf(((Value.Text) arguments[1]).value()) : Character::isWhitespace;
+                arguments.length == 2 ? oneOf(((Value.Text) arguments[1]).value(), in) : Character::isWhitespace;
         int from = 0;
         int to = text.length();
         while (left && from < to && isTrimmed.test(text.codePointAt(from))) {
@@ -43,13 +42,11 @@ final class PaddingFunctions {
         return Value.of(text.substring(from, to));
     }
 
-    private static IntPredicate oneOf(String characters) {
+    private static IntPredicate oneOf(String characters, Invocation in) {
         if (characters.length() <= FEW) {
             return codePoint -> characters.indexOf(codePoint) >= 0;
         }
-        BitSet set = new BitSet();
-        characters.codePoints().forEach(set::set);
-        return set::get;
+        return in.codePointsOf(characters)::get;
     }
 
     private static Value pad(String name, Value[] arguments, Invocation in, boolean left) {
@@ -69,7 +66,7 @@ final class PaddingFunctions {
         if (QueryThreshold.FUNCTION_RESULT_BYTES.isExceededBy(wanted)) {
             throw TextFunctions.tooLong(name);
         }
-        int[] points = filling.codePoints().toArray();
+        int[] points = filling.codePoints().limit(wanted).toArray();
         StringBuilder padding = new StringBuilder();
         for (int i = 0; i < wanted - size; i++) {
             padding.appendCodePoint(points[i % points.length]);

@@ -101,6 +101,10 @@ final class TextFunctions {
             text.codePoints().forEach(c -> parts.add(Value.of(Character.toString(c))));
             return new Value.Array(parts);
         }
+        if (delimiter.length() > text.length()) {
+            budget.charge(partBytes);
+            return new Value.Array(List.of(Value.of(text)));
+        }
         TextSearch search = new TextSearch(delimiter);
         int from = 0;
         for (int to = search.in(text, 0); to >= 0; to = search.in(text, from)) {
@@ -119,6 +123,9 @@ final class TextFunctions {
                 || !(arguments[2] instanceof Value.Text(String replacement))
                 || !(limit instanceof Value.Int(long max))) {
             return in.wrongType("replace");
+        }
+        if (part.length() > text.length()) {
+            return arguments[0];
         }
         TextSearch search = new TextSearch(part);
         StringBuilder result = new StringBuilder();
@@ -183,6 +190,9 @@ final class TextFunctions {
             return Value.of("");
         }
         long to = length >= size - from ? size : from + length;
+        if (size == text.length()) {
+            return Value.of(text.substring((int) from, (int) to));
+        }
         int begin = text.offsetByCodePoints(0, (int) from);
         return Value.of(text.substring(begin, text.offsetByCodePoints(begin, (int) (to - from))));
     }

@@ -97,7 +97,7 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
     /**
      * Returns the values for which the test is TRUE. A list of more than {@code inListMax} values becomes one range.
      */
-    Ranges ranges(Scope scope, int inListMax) {
+    Ranges ranges(Scope scope, int inListMax, NearDates near) {
         return switch (kind) {
             case NULL -> Ranges.of(Value.NULL);
             case MISSING -> Ranges.of(Value.MISSING);
@@ -116,36 +116,42 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
                         ? listed(values, inListMax)
                         : Ranges.NONE;
             case BETWEEN, NOT_BETWEEN ->
-                ordered(operands.get(0).evaluate(scope), operands.get(1).evaluate(scope));
+                ordered(operands.get(0).evaluate(scope), operands.get(1).evaluate(scope), near);
             case FROM, UP_TO -> acrossTypes(operands.getFirst().evaluate(scope));
             case LIKE -> like(operands.get(0).evaluate(scope), operands.get(1).evaluate(scope));
             case EQUAL, NOT_EQUAL, LESS, LESS_EQUAL, GREATER, GREATER_EQUAL -> {
                 Value value = operands.getFirst().evaluate(scope);
-                yield ordered(value, value);
+                yield ordered(value, value, near);
             }
         };
     }
 
     /**
-     * Returns the ranges of a comparison or of BETWEEN. The row of a date must still be tested, by the rules of
-     * {@link DateOrder}. Only a bound that is the clock or has an offset pays for the dates that lie beyond its text.
+     * Returns the ranges of a comparison or of BETWEEN, by the rules of {@link DateOrder}. They reach beyond the text of
+     * a date only if a date near it may have another offset.
      */
-    private Ranges ordered(Value low, Value high) {
+    private Ranges ordered(Value low, Value high, NearDates near) {
         Ranges plain = byTotalOrder(low, high);
         if (meetsClock()) {
+            Ranges dates = near.allHaveOffset(low, 0) && near.allHaveOffset(high, 0)
+                    ? datesWithin(DateOrder.minuteNear(low, 0, DateOrder.BEFORE_ALL), DateOrder.minuteNear(high, 1, DateOrder.AFTER_ALL))
+                    : datesWithin(DateOrder.textBefore(low), DateOrder.textAfter(high));
             return Ranges.union(List.of(
                     plain,
                     byTotalOrder(DateOrder.instantOf(low), DateOrder.instantOf(high)),
                     byTotalOrder(low, DateOrder.instantOf(high)),
                     byTotalOrder(DateOrder.instantOf(low), high),
-                    datesNear(low, high)));
+                    dates));
         }
-        if (kind == Kind.EQUAL || kind == Kind.NOT_EQUAL || !(DateOrder.isZoned(low) || DateOrder.isZoned(high))) {
+        if (kind == Kind.EQUAL || kind == Kind.NOT_EQUAL || (keepsOrder(low, near) && keepsOrder(high, near))) {
             return plain;
         }
-        return DateOrder.isOutsideUtc(low) || DateOrder.isOutsideUtc(high)
-                ? plain.unite(datesNear(low, high))
-                : plain.inexact();
+        return plain.unite(datesWithin(DateOrder.textBefore(low), DateOrder.textAfter(high)));
+    }
+
+    private static boolean keepsOrder(Value bound, NearDates near) {
+        Integer minutes = DateOrder.offsetMinutes(bound);
+        return minutes == null || near.allHaveOffset(bound, minutes);
     }
 
     private boolean meetsClock() {
@@ -161,14 +167,14 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
         return kind == Kind.BETWEEN || kind == Kind.NOT_BETWEEN ? between(low, high) : compared(low);
     }
 
-    /** Returns the strings among which are all dates whose time passes the test. */
-    private Ranges datesNear(Value low, Value high) {
+    /** Returns the strings among which are all dates whose time passes the test, given a text beyond each bound. */
+    private Ranges datesWithin(Value before, Value after) {
         boolean isBetween = kind == Kind.EQUAL || kind == Kind.BETWEEN;
         boolean hasLow = isBetween || kind == Kind.GREATER || kind == Kind.GREATER_EQUAL;
         boolean hasHigh = isBetween || kind == Kind.LESS || kind == Kind.LESS_EQUAL;
         return Ranges.of(
-                        new Span.Bound(hasLow ? DateOrder.textBefore(low) : DateOrder.BEFORE_ALL, true),
-                        new Span.Bound(hasHigh ? DateOrder.textAfter(high) : DateOrder.AFTER_ALL, false))
+                        new Span.Bound(hasLow ? before : DateOrder.BEFORE_ALL, true),
+                        new Span.Bound(hasHigh ? after : DateOrder.AFTER_ALL, false))
                 .inexact();
     }
 

@@ -39,11 +39,11 @@ public sealed interface Plan {
     /**
      * The rows of a system collection.
      *
-     * @param key an equality that a filter above this scan tests, so that the scan may skip other rows; or null
+     * @param keys equalities that the rows must meet, by which a repeated scan skips most others
      */
-    record SystemScan(Term term, int index, @Nullable FieldTest key) implements Plan {
+    record SystemScan(Term term, int index, List<FieldTest> keys) implements Plan {
         public SystemScan(Term term, int index) {
-            this(term, index, null);
+            this(term, index, List.of());
         }
     }
 

@@ -52,10 +52,10 @@ public sealed interface Restriction {
      * Returns the values of the field for which the condition can be TRUE, or null if the field is unrestricted. The
      * ranges are exact if the condition is TRUE for exactly these values, whatever the other fields are.
      */
-    default @Nullable Ranges ranges(Path path, Scope scope, int inListMax) {
+    default @Nullable Ranges ranges(Path path, Scope scope, int inListMax, NearDates near) {
         switch (this) {
             case Test(FieldTest test) -> {
-                return test.path().equals(path) ? test.ranges(scope, inListMax) : null;
+                return test.path().equals(path) ? test.ranges(scope, inListMax, near) : null;
             }
             case Search search -> {
                 return null;
@@ -66,7 +66,7 @@ public sealed interface Restriction {
             case All(List<Restriction> parts) -> {
                 List<Ranges> all = new ArrayList<>();
                 for (Restriction part : parts) {
-                    Ranges ranges = part.ranges(path, scope, inListMax);
+                    Ranges ranges = part.ranges(path, scope, inListMax, near);
                     if (ranges != null) {
                         all.add(ranges);
                     }
@@ -80,7 +80,7 @@ public sealed interface Restriction {
             case Any(List<Restriction> parts) -> {
                 List<Ranges> any = new ArrayList<>();
                 for (Restriction part : parts) {
-                    Ranges ranges = part.ranges(path, scope, inListMax);
+                    Ranges ranges = part.ranges(path, scope, inListMax, near);
                     if (ranges == null) {
                         return null;
                     }

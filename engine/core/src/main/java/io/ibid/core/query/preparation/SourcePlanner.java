@@ -53,22 +53,25 @@ final class SourcePlanner {
             FieldUse use = settled && !term.system() ? FieldUse.WHOLE : FieldUse.of(index, List.of(part));
             asked.add(new Access.Condition(compiled(part), restriction, use, restriction.share()));
         }
-        Plan base = term.isUndelivered() && ids == null
-                ? new Plan.SystemScan(term, index, documentKey(parts, restrictions))
+        Plan base = term.system() && ids == null
+                ? new Plan.SystemScan(term, index, keys(index, parts, restrictions))
                 : scan(term, index, ids);
         return new Access(term, index, base, ids != null, asked, directives);
     }
 
-    /** Returns the condition by which a join or a subquery finds a document's rows of undelivered work, or null. */
-    private static @Nullable FieldTest documentKey(List<Expression> conditions, Restrictions restrictions) {
+    /** Returns the equalities by which a join or a subquery can find rows of a system collection. */
+    private static List<FieldTest> keys(int index, List<Expression> conditions, Restrictions restrictions) {
+        List<FieldTest> keys = new ArrayList<>();
         for (Expression condition : conditions) {
             if (restrictions.of(condition) instanceof Restriction.Test(FieldTest test)
                     && test.kind() == FieldTest.Kind.EQUAL
-                    && test.path().key(0).equals("document_id")) {
-                return test;
+                    && !FieldUse.of(index, List.of(condition)).readsOwnValues()
+&& !Compiler.readsTheClock(condition)
+                    && !Trees.hasSubquery(condition)) {
+                keys.add(test);
             }
         }
-        return null;
+        return keys;
     }
 
     /** Returns the order of the first term's rows if it is by a rank that an index can compute, and otherwise null. */

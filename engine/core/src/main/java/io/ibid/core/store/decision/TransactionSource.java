@@ -175,6 +175,11 @@ final class TransactionSource implements Source {
     }
 
     @Override
+    public boolean hasOnlyOffset(IndexShape index, Span span, int minutes, WorkLimits limits) {
+        return !pendings.touches(index.collection()) && base.hasOnlyOffset(index, span, minutes, limits);
+    }
+
+    @Override
     public long estimate(IndexShape index, Span span) {
         return base.estimate(index, span);
     }

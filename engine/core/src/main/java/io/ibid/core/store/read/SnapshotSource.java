@@ -141,6 +141,13 @@ public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRo
     }
 
     @Override
+    public boolean hasOnlyOffset(IndexShape index, Span span, int minutes, WorkLimits limits) {
+        Image image = snapshot.image();
+        return indexes().of(index.collection()).contains(index)
+                && image.indexes().finished(index).format().dateOffsets().isOnlyOffset(minutes, span, image.snapshot(), limits);
+    }
+
+    @Override
     public long estimate(IndexShape shape, Span span) {
         Image image = snapshot.image();
         return EntryEstimate.of(image, image.indexes().finished(shape), span);
