@@ -35,6 +35,15 @@ final class BlobWork implements UndeliveredSource {
     }
 
     @Override
+    public Object stamp(Published now) {
+        return List.of(
+                now.stamp(),
+                sync.deliveries().stamp(),
+                new ArrayList<>(attachments.damaged()),
+                new ArrayList<>(attachments.tooLargeForServer()));
+    }
+
+    @Override
     public List<Undelivered> list(Published now) {
         UndeliveredBlobTable entries = new UndeliveredBlobTable(now.image());
         List<Undelivered> work = new ArrayList<>();

@@ -1,5 +1,7 @@
 package io.ibid.core.live;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.Timers;
 import io.ibid.core.memory.MemoryAccount;
@@ -24,7 +26,11 @@ import org.jspecify.annotations.Nullable;
 public final class LiveQueries {
     private final TreeMap<String, CollectionWatchers> watchersByCollection = new TreeMap<>();
     private final Set<LiveQuery> all = new LinkedHashSet<>();
-    private final Set<LiveQuery> ofSystemCollections = new LinkedHashSet<>();
+
+    /** The queries that read system collections, each with their stamps at its last refresh. */
+    private final Map<LiveQuery, List<@Nullable Object>> ofSystemCollections = new LinkedHashMap<>();
+
+    private final Supplier<Published> published;
     private final Deque<CommitExamination> examinations = new ArrayDeque<>();
     private final MemoryAccount memory;
     private final Timers timers;
@@ -41,8 +47,7 @@ public final class LiveQueries {
     /**
      * @param published acquires the newest published snapshot
      * @param reading supplies the settings for reading documents; called for each commit and each load
-     * @param systemRefreshMs supplies the interval at which observers of {@code system:} collections are called, even
-     *     without a change
+     * @param systemRefreshMs supplies the interval at which observers of {@code system:} collections are refreshed
      * @param memory the account for cached results and their loads
      */
     public LiveQueries(
@@ -56,6 +61,7 @@ public final class LiveQueries {
         this.offload = offload;
         this.memory = memory;
         this.loads = new Loads(this, offload, published);
+        this.published = published;
         this.reading = reading;
         this.systemRefreshMs = systemRefreshMs;
     }
@@ -80,7 +86,7 @@ public final class LiveQueries {
             ofQuery.forEach(watchers::add);
         });
         if (!query.select().statement().systemCollections().isEmpty()) {
-            ofSystemCollections.add(query);
+            ofSystemCollections.put(query, stampsOf(query));
             scheduleSystemRefresh();
         }
         query.start();
@@ -286,11 +292,28 @@ public final class LiveQueries {
         if (systemRefresh == null) {
             systemRefresh = timers.after(systemRefreshMs.getAsLong(), () -> {
                 systemRefresh = null;
-                new ArrayList<>(ofSystemCollections).forEach(LiveQuery::notifyListener);
-                if (!ofSystemCollections.isEmpty()) {
+                if (!ofSystemCollections.isEmpty() && !stopped) {
                     scheduleSystemRefresh();
+                    new ArrayList<>(ofSystemCollections.keySet()).forEach(this::refreshIfChanged);
                 }
             });
         }
+    }
+
+    private void refreshIfChanged(LiveQuery query) {
+        List<@Nullable Object> stamps = stampsOf(query);
+        if (!stamps.equals(ofSystemCollections.replace(query, stamps))
+                || stamps.contains(null)
+                || query.select().statement().isVolatile()) {
+            query.notifyListener();
+        }
+    }
+
+    private List<@Nullable Object> stampsOf(LiveQuery query) {
+        List<@Nullable Object> stamps = new ArrayList<>();
+        try (Published now = published.get()) {
+            query.select().statement().systemCollections().forEach(name -> stamps.add(now.stampOfSystemCollection(name)));
+        }
+        return stamps;
     }
 }

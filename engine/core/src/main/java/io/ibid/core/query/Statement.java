@@ -207,7 +207,7 @@ public final class Statement {
     }
 
     /** Returns whether the result can change although no document does. */
-    boolean isVolatile() {
+    public boolean isVolatile() {
         return isVolatile;
     }
 

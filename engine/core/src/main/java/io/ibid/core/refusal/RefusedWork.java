@@ -82,6 +82,12 @@ public final class RefusedWork implements RefusalKeeper, SystemCollection {
                 .join(evicted == null ? VersionVector.EMPTY : evicted.version());
     }
 
+    /** Rows also expire, which may show a minute late. */
+    @Override
+    public Object stamp(Published now) {
+        return List.of(now.stamp(), database.clock().wallMs() / 60_000);
+    }
+
     @Override
     public String name() {
         return "refused";

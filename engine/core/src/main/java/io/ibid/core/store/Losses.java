@@ -28,6 +28,11 @@ public final class Losses implements SystemCollection {
     }
 
     @Override
+    public Object stamp(Published now) {
+        return now.stamp();
+    }
+
+    @Override
     public String name() {
         return SystemTarget.LOSSES;
     }

@@ -9,6 +9,9 @@ public interface UndeliveredSource {
     /** Returns all undelivered work in a snapshot. */
     List<Undelivered> list(Published now);
 
+    /** Returns a cheap value that equals an earlier one only if the {@link #list} does. */
+    Object stamp(Published now);
+
     /**
      * Returns the greatest commit that may be reported as synced to a remote peer of this role, or
      * {@link Long#MAX_VALUE} if nothing is held back.

@@ -10,6 +10,11 @@ import java.util.List;
 /** {@code system:collection_sizes}: how many documents each collection has now. It needs no scan. Any thread. */
 public record CollectionSizes(Database database) implements SystemCollection {
     @Override
+    public Object stamp(Published now) {
+        return List.of(now.stamp(), database.settings().reading());
+    }
+
+    @Override
     public String name() {
         return "collection_sizes";
     }

@@ -38,6 +38,7 @@ public final class SyncDiagnosis implements SystemCollection {
     private final Database database;
     private final Supplier<SyncState> sync;
     private final RefusedSubscriptions refusedSubscriptions;
+    private final UndeliveredCheck undelivered = new UndeliveredCheck();
     private final boolean isServer;
     private final Map<Cause, String> remedies;
     private volatile List<Supplier<List<Finding>>> serverChecks = List.of();
@@ -144,7 +145,7 @@ public final class SyncDiagnosis implements SystemCollection {
                             ReturnCheck.findings(
                                     isServer ? database.sync().status().recipients() : List.of(),
                                     snapshot.source(ReadSettings.SHOWN)),
-                            UndeliveredCheck.findings(database, snapshot),
+                            undelivered.findings(database, snapshot),
                             manyWriters(snapshot),
                             AttachmentCheck.findings(database, isServer),
                             ScopeCheck.findings(facts, history),

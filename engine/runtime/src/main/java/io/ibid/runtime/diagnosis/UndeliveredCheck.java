@@ -1,5 +1,6 @@
 package io.ibid.runtime.diagnosis;
 
+import org.jspecify.annotations.Nullable;
 import io.ibid.core.database.Database;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.image.LoginTable;
@@ -14,9 +15,22 @@ import java.util.TreeMap;
  * and rejected or damaged attachments.
  */
 final class UndeliveredCheck {
-    private UndeliveredCheck() {}
+    private record Checked(Object stamp, List<Finding> findings) {}
 
-    static List<Finding> findings(Database database, Published snapshot) {
+    /** Observers ask twice a second, and listing the work takes long. */
+    private volatile @Nullable Checked last;
+
+    List<Finding> findings(Database database, Published snapshot) {
+        Object stamp = database.sync().status().undelivered().stamp(snapshot);
+        Checked checked = last;
+        if (checked == null || !checked.stamp.equals(stamp)) {
+            checked = new Checked(stamp, check(database, snapshot));
+            last = checked;
+        }
+        return checked.findings;
+    }
+
+    private static List<Finding> check(Database database, Published snapshot) {
         // Without retained work nothing is hidden, and listing the visible work may scan all documents.
         if (snapshot.retained().count() == 0
                 && LoginTable.presentSince(snapshot.image()) == 0

@@ -51,6 +51,7 @@ public final class Published implements AutoCloseable {
     private final TombstoneRunCache tombstoneRuns;
     private final Censuses censuses;
     private final ConcurrentHashMap<String, Metadata.Count> counts = new ConcurrentHashMap<>(1);
+    private final Object stamp = new Object();
     private final AtomicInteger holders = new AtomicInteger(1);
 
     /** The holders whose reads must not fail. The first is the store, until it publishes a newer state. */
@@ -117,6 +118,16 @@ public final class Published implements AutoCloseable {
                 tombstoneRuns.next(),
                 censuses.next(),
                 hasPurged ? position() : purged);
+    }
+
+    /** Returns a value that only this state has, and that keeps nothing of it alive. Local state also changes it. */
+    public Object stamp() {
+        return stamp;
+    }
+
+    /** See {@link SystemCollection#stamp}. */
+    public @Nullable Object stampOfSystemCollection(String name) {
+        return systemRows.stamp(name, this);
     }
 
     public Position position() {

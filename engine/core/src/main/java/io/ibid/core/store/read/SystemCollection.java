@@ -21,6 +21,14 @@ public interface SystemCollection {
     /** Returns the current rows, each with an {@code _id}. */
     List<Value.Struct> rows();
 
+    /**
+     * Returns a value that is cheap to compare, and equals an earlier one only if the rows do. Observers are not called
+     * while it stays equal. Null means that the rows may always differ.
+     */
+    default @Nullable Object stamp(Published now) {
+        return null;
+    }
+
     /** Returns a function that adds to a row the values that only the present user may see. */
     default UnaryOperator<Value.Struct> ownFields(Published now) {
         return UnaryOperator.identity();

@@ -80,6 +80,17 @@ public final class SystemRows implements SystemTarget {
         };
     }
 
+    /** See {@link SystemCollection#stamp}. */
+    @Nullable
+    Object stamp(String given, Published moment) {
+        String name = canonicalName(given);
+        SystemCollection collection = registered.get(name);
+        if (collection != null) {
+            return collection.stamp(moment);
+        }
+        return name.equals(DUAL) ? null : List.of(moment.stamp(), registered.size());
+    }
+
     /** See {@link SystemCollection#ownFields}. */
     UnaryOperator<Value.Struct> ownFields(Published moment) {
         SystemCollection undelivered = registered.get(UNDELIVERED);

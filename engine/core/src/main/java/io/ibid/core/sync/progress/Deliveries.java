@@ -1,5 +1,6 @@
 package io.ibid.core.sync.progress;
 
+import java.util.Arrays;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.env.Clock;
@@ -169,6 +170,19 @@ public final class Deliveries implements DeliveryStatus {
 
     private PeerAck ack(StoreId store, boolean ofServer, long commit, Predicate<Record> wanted) {
         return new PeerAck(store, ofServer, commit, wanted, scopes, clock.wallMs());
+    }
+
+    /** Returns a value that equals an earlier one only if the same documents count as undelivered. Any thread. */
+    public Object stamp() {
+        return Arrays.asList(
+                new TreeMap<>(acks),
+                new TreeMap<>(distrustedOrigins),
+                new TreeMap<>(isServerByUrl),
+                setAside.byPeer(),
+                scopes,
+                savedScopes,
+                areScopesSet,
+                destination.get());
     }
 
     // ---- who is expected to get the changes

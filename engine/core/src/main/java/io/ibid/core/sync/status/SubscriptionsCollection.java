@@ -1,5 +1,6 @@
 package io.ibid.core.sync.status;
 
+import io.ibid.core.store.read.Published;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -45,6 +46,11 @@ final class SubscriptionsCollection implements SystemCollection {
         this.status = status;
         this.timers = timers;
         this.options = options;
+    }
+
+    @Override
+    public Object stamp(Published now) {
+        return List.of(status.subscriptions(), subscriptions.admissions(), List.copyOf(deleted));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.status;
 
+import java.util.function.Function;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.PeerKey;
@@ -87,7 +88,12 @@ public final class SyncStatus {
         }
     }
 
-    private record ReadOnlyCollection(String name, Supplier<List<Value.Struct>> source) implements SystemCollection {
+    private record ReadOnlyCollection(String name, Supplier<List<Value.Struct>> source, Function<Published, @Nullable Object> stamps) implements SystemCollection {
+        @Override
+        public @Nullable Object stamp(Published now) {
+            return stamps.apply(now);
+        }
+
         @Override
         public List<Value.Struct> rows() {
             return source.get();
@@ -345,14 +351,16 @@ public final class SyncStatus {
     }
 
     public List<SystemCollection> systemCollections() {
+        Function<Published, @Nullable Object> stamps = now -> List.of(snapshot, undelivered.stamp(now));
         return List.of(
-                new ReadOnlyCollection("data_sync_info", this::dataSyncInfoRows),
-                new ReadOnlyCollection("sync_peers", this::peerRows),
-                new ReadOnlyCollection("peer_access", this::accessRows),
-                new ReadOnlyCollection("authors", this::authorRows),
+                // Ditto's apps rely on a call at every interval.
+                new ReadOnlyCollection("data_sync_info", this::dataSyncInfoRows, now -> null),
+                new ReadOnlyCollection("sync_peers", this::peerRows, stamps),
+                new ReadOnlyCollection("peer_access", this::accessRows, stamps),
+                new ReadOnlyCollection("authors", this::authorRows, stamps),
                 subscriptions,
                 new UndeliveredCollection(host, undelivered),
-                new ReadOnlyCollection("unsynced_evictions", this::unsyncedEvictionRows),
+                new ReadOnlyCollection("unsynced_evictions", this::unsyncedEvictionRows, undelivered::stamp),
                 degradations);
     }
 

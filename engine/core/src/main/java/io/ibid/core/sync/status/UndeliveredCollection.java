@@ -1,5 +1,6 @@
 package io.ibid.core.sync.status;
 
+import java.util.Optional;
 import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.image.LoginTable;
@@ -22,6 +23,11 @@ final class UndeliveredCollection implements SystemCollection {
     UndeliveredCollection(SyncHost host, UndeliveredWork undelivered) {
         this.host = host;
         this.undelivered = undelivered;
+    }
+
+    @Override
+    public Object stamp(Published now) {
+        return List.of(undelivered.stamp(now), Optional.ofNullable(host.access().login().userId()));
     }
 
     @Override

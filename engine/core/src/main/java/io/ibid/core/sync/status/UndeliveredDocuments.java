@@ -30,6 +30,11 @@ final class UndeliveredDocuments implements UndeliveredSource {
     }
 
     @Override
+    public Object stamp(Published now) {
+        return List.of(now.stamp(), deliveries.stamp());
+    }
+
+    @Override
     public List<Undelivered> list(Published now) {
         Listing listing = new Listing(now);
         OwnChanges own = new OwnChanges(now, deliveries);

@@ -35,6 +35,11 @@ public final class UndeliveredWork implements UndeliveredSource {
     }
 
     @Override
+    public Object stamp(Published now) {
+        return sources.stream().map(source -> source.stamp(now)).toList();
+    }
+
+    @Override
     public List<Undelivered> list(Published now) {
         return sources.stream()
                 .flatMap(source -> source.list(now).stream())

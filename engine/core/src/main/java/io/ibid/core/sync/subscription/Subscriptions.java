@@ -1,5 +1,6 @@
 package io.ibid.core.sync.subscription;
 
+import java.util.concurrent.atomic.AtomicLong;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Timers;
 import io.ibid.core.query.SubscriptionQuery;
@@ -28,6 +29,7 @@ public final class Subscriptions {
     private final ConcurrentMap<Registered, Integer> registered = new ConcurrentHashMap<>();
 
     private final TreeMap<QueryKey, Counted> queries = new TreeMap<>();
+    private final AtomicLong admissions = new AtomicLong();
     private final SubscriptionQuota quota = new SubscriptionQuota();
     private final RoutingFields routing;
     private final Runnable onAdmitted;
@@ -59,6 +61,7 @@ public final class Subscriptions {
         quota.acquire(query);
         if (!query.isSystem()) {
             registered.compute(new Registered(query, priority), (same, count) -> count == null ? 1 : count + 1);
+            admissions.incrementAndGet();
             hasEverAdmitted = true;
             onAdmitted.run();
             admissionListener.run();
@@ -68,6 +71,7 @@ public final class Subscriptions {
     /** Frees the capacity that one call of {@link #admit} took. Any thread. */
     public void release(SubscriptionQuery query, Priority priority) {
         registered.computeIfPresent(new Registered(query, priority), (same, count) -> count == 1 ? null : count - 1);
+        admissions.incrementAndGet();
         quota.release(query);
         admissionListener.run();
     }
@@ -80,6 +84,11 @@ public final class Subscriptions {
     /** Returns all admitted queries in any order, even if the loop has not added them yet. Any thread. */
     public List<Registered> registered() {
         return new ArrayList<>(registered.keySet());
+    }
+
+    /** Returns a number that grows whenever {@link #registered} changes. Any thread. */
+    public long admissions() {
+        return admissions.get();
     }
 
     /** Returns whether a query was admitted since the database was opened. Any thread. */
