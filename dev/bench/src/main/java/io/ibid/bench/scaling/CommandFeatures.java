@@ -90,7 +90,8 @@ final class CommandFeatures implements AutoCloseable {
     private void run(String command, Path out) {
         String[] arguments = Stream.of(command.split(" "))
                 .flatMap(word -> switch (word) {
-                    case "DEVICE" -> Stream.of("--data", folder.resolve("device").toString());
+                    case "DEVICE" ->
+                        Stream.of("--data", folder.resolve("device").toString());
                     case "SERVER" -> Stream.of("--url", server.url(), "--api-key", BenchServer.SECRET);
                     case "SCHEMA" -> Stream.of(folder.resolve("schema.dql").toString());
                     case "SOURCES" -> Stream.of(folder.resolve("src").toString());

@@ -52,13 +52,20 @@ final class Dataset {
         return list(
                 count,
                 i -> Map.of(
-                        "_id", "o" + i,
-                        "k", i,
-                        "n", i,
-                        "shop", i % 10,
-                        "name", "word" + i + " tea",
-                        "tags", List.of("o" + i, "tea"),
-                        "at", START.plusSeconds(i).toString()));
+                        "_id",
+                        "o" + i,
+                        "k",
+                        i,
+                        "n",
+                        i,
+                        "shop",
+                        i % 10,
+                        "name",
+                        "word" + i + " tea",
+                        "tags",
+                        List.of("o" + i, "tea"),
+                        "at",
+                        START.plusSeconds(i).toString()));
     }
 
     String schema() {

@@ -24,9 +24,8 @@ final class JavaClient implements StatementClient {
     private @Nullable DittoStoreObserver observer;
 
     JavaClient(Path folder) {
-        ditto = DittoFactory.create(new DittoConfig.Builder("scaling")
-                .persistenceDirectory(folder)
-                .build());
+        ditto = DittoFactory.create(
+                new DittoConfig.Builder("scaling").persistenceDirectory(folder).build());
     }
 
     @Override

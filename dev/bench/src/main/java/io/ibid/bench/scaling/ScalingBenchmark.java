@@ -132,7 +132,12 @@ public final class ScalingBenchmark implements Benchmark {
             try (CommandFeatures small = new CommandFeatures(newFolder(), size);
                     CommandFeatures large = new CommandFeatures(newFolder(), size * SizePair.FACTOR)) {
                 for (CommandFeatures.Line line : commands) {
-                    add("cli/" + line.name(), line.growth(), rounds, () -> small.measure(line), () -> large.measure(line));
+                    add(
+                            "cli/" + line.name(),
+                            line.growth(),
+                            rounds,
+                            () -> small.measure(line),
+                            () -> large.measure(line));
                 }
             }
         }
@@ -142,7 +147,12 @@ public final class ScalingBenchmark implements Benchmark {
             int size = scale * SyncFeatures.SMALL;
             for (SyncFeatures.Use use : SyncFeatures.USES) {
                 if (selects("fleet", use.name())) {
-                    add("fleet/" + use.name(), use.growth(), 1, () -> play(use, size), () -> play(use, size * SizePair.FACTOR));
+                    add(
+                            "fleet/" + use.name(),
+                            use.growth(),
+                            1,
+                            () -> play(use, size),
+                            () -> play(use, size * SizePair.FACTOR));
                 }
             }
         }
@@ -159,7 +169,8 @@ public final class ScalingBenchmark implements Benchmark {
         private void add(String name, Growth growth, int leastRounds, SizePair.Run small, SizePair.Run large)
                 throws IOException, InterruptedException {
             try {
-                lines.addAll(SizePair.measure(name, growth, leastRounds, small, large).lines());
+                lines.addAll(SizePair.measure(name, growth, leastRounds, small, large)
+                        .lines());
             } catch (RuntimeException failure) {
                 System.err.println("error: " + NAME + "/" + name + ": " + failure);
                 lines.addAll(new SizePair(name, growth, Usage.NONE, Usage.FAILED).lines());

@@ -39,7 +39,8 @@ final class ScriptClient implements StatementClient {
 
     @Override
     public Usage perform(Action action, String statement, Map<String, Object> arguments) throws IOException {
-        Map<String, Object> request = Map.of("action", action, "statement", statement, "args", arguments, "ms", IDLE_MS);
+        Map<String, Object> request =
+                Map.of("action", action, "statement", statement, "args", arguments, "ms", IDLE_MS);
         JsonNode response = JSON.readTree(script.call(JSON.writeValueAsString(request)));
         if (response.has("error")) {
             throw new BenchmarkFailure(response.get("error").asText());

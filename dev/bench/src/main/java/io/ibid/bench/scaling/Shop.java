@@ -1,13 +1,10 @@
 package io.ibid.bench.scaling;
 
-import java.util.concurrent.Semaphore;
-import java.util.Objects;
-import io.ibid.DittoAuthenticator;
 import io.ibid.Ditto;
+import io.ibid.DittoAuthenticator;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
 import io.ibid.bench.BenchmarkFailure;
-import io.ibid.bench.ChildProgram;
 import io.ibid.bench.Resources;
 import io.ibid.bench.links.LoginWebhook;
 import io.ibid.bench.server.BenchServer;
@@ -15,8 +12,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -74,7 +73,9 @@ final class Shop implements AutoCloseable {
     }
 
     static void await(CompletionStage<?> stage) {
-        stage.toCompletableFuture().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+        stage.toCompletableFuture()
+                .orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS)
+                .join();
     }
 
     static void await(Semaphore signal) throws InterruptedException {

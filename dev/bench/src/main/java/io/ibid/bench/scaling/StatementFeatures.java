@@ -80,11 +80,15 @@ final class StatementFeatures {
                 linear("select/any", "SELECT _id FROM orders WHERE ANY t IN tags SATISFIES t IN :ids END"),
                 linear("select/like", "SELECT _id FROM orders WHERE name LIKE '%1_ t%' OR name SIMILAR TO 'w(o|r)+'"),
                 linear("select/in-loop", "SELECT _id FROM orders WHERE n IN ARRAY e.n FOR e IN :elements END"),
-                linear("select/rank", "SELECT _id FROM orders WHERE MATCH(name, 'tea') ORDER BY RANK(name, 'tea') DESC"),
+                linear(
+                        "select/rank",
+                        "SELECT _id FROM orders WHERE MATCH(name, 'tea') ORDER BY RANK(name, 'tea') DESC"),
                 linear("select/join", "SELECT a._id, b.name FROM orders a JOIN orders b ON b.k = a.n"),
                 linear("select/right-join", "SELECT a._id FROM orders a RIGHT JOIN orders b ON a._id = b._id"),
                 linear("select/in-subquery", "SELECT _id FROM orders WHERE n IN (SELECT b.k FROM orders b)"),
-                linear("select/exists", "SELECT _id FROM orders a WHERE EXISTS (SELECT 1 FROM orders b WHERE b.n = a.k)"),
+                linear(
+                        "select/exists",
+                        "SELECT _id FROM orders a WHERE EXISTS (SELECT 1 FROM orders b WHERE b.n = a.k)"),
                 linear("select/within", "SELECT ARRAY v FOR v WITHIN elements END FROM wide"),
                 linear("select/object", "SELECT OBJECT v : 1 FOR v IN ids END FROM wide"));
     }
@@ -95,7 +99,8 @@ final class StatementFeatures {
         return Stream.of(
                 constant("show", "SHOW ALL"),
                 constant("alter-system", "ALTER SYSTEM SET dql_restrict_subscriptions = true"),
-                linear("alter-system/schema", "ALTER SYSTEM SET schema = :schema").undoneBy("ALTER SYSTEM RESET schema"),
+                linear("alter-system/schema", "ALTER SYSTEM SET schema = :schema")
+                        .undoneBy("ALTER SYSTEM RESET schema"),
                 constant("explain", "EXPLAIN SELECT * FROM orders WHERE k > 1"),
                 linear("profile", "PROFILE SELECT * FROM orders"),
                 linear("profile/update", "PROFILE UPDATE orders SET m = n"),
@@ -111,7 +116,8 @@ final class StatementFeatures {
                 constant("insert/one", "INSERT INTO orders DOCUMENTS ({'_id': 'new', 'k': -1})")
                         .undoneBy("DELETE FROM orders WHERE _id = 'new'"),
                 linear("insert/many", "INSERT INTO scratch DOCUMENTS (:orders)").preparedBy("DELETE FROM scratch"),
-                linear("insert/select", "INSERT INTO scratch SELECT * FROM orders").preparedBy("DELETE FROM scratch"),
+                linear("insert/select", "INSERT INTO scratch SELECT * FROM orders")
+                        .preparedBy("DELETE FROM scratch"),
                 linear("insert/upsert", FILL),
                 linear("insert/diff", "INSERT INTO scratch DOCUMENTS (:orders) ON ID CONFLICT DO UPDATE_LOCAL_DIFF"),
                 linear("insert/initial", "INSERT INTO defaults INITIAL DOCUMENTS (:orders)"),
@@ -134,7 +140,9 @@ final class StatementFeatures {
                 linear("map/unset", "UPDATE maps UNSET m"),
                 linear("map/save", "UPDATE maps APPLY CHANGES FROM {'m': :object} TO {'m': :edited}"),
                 linear("map/save-removals", "UPDATE maps APPLY CHANGES FROM {'m': :object} TO {'m': {}}"),
-                linear("map/save-conflicts", "UPDATE maps APPLY CHANGES FROM {'m': :edited} TO {'m': {}} RETURNING unsaved()"),
+                linear(
+                        "map/save-conflicts",
+                        "UPDATE maps APPLY CHANGES FROM {'m': :edited} TO {'m': {}} RETURNING unsaved()"),
                 linear("map/delete", "DELETE FROM maps"));
         Stream<StatementFeature> ofList = Stream.of(
                 linear("list/read", "SELECT * FROM " + LISTS),
@@ -170,7 +178,8 @@ final class StatementFeatures {
                 afterChange(Growth.LINEAR, "join", join),
                 afterChange(Growth.LINEAR, "subquery", subquery),
                 linear("observer/many-changes", "UPDATE orders SET n = n + 1 WHERE k IN :numbers")
-                        .observing(Action.CHANGE, "SELECT * FROM orders WHERE array_contains_any(tags, :ids) ORDER BY n"));
+                        .observing(
+                                Action.CHANGE, "SELECT * FROM orders WHERE array_contains_any(tags, :ids) ORDER BY n"));
     }
 
     private static StatementFeature afterChange(Growth growth, String name, String query) {
@@ -183,7 +192,9 @@ final class StatementFeatures {
                         "system/undelivered/mark",
                         "SELECT o._id, u.reason FROM orders o LEFT JOIN system:undelivered u"
                                 + " ON u.collection = 'orders' AND u.document_id = o._id"),
-                linear("system/undelivered/fields", "SELECT fields FROM system:undelivered WHERE collection = 'orders'"),
+                linear(
+                        "system/undelivered/fields",
+                        "SELECT fields FROM system:undelivered WHERE collection = 'orders'"),
                 linear("system/undelivered/give-up", "DELETE FROM system:undelivered WHERE collection = 'scratch'")
                         .preparedBy(FILL),
                 linear("evict/unsubscribed", "EVICT FROM orders o WHERE NOT subscribed(o)"));
@@ -194,10 +205,13 @@ final class StatementFeatures {
             String correlated = "system:" + name + " s";
             return Stream.of(
                     linear("system/" + name + "/scan", "SELECT * FROM system:" + name),
-                    linear("system/" + name + "/join", "SELECT s._id FROM orders o JOIN " + correlated + " ON s._id = o._id"),
+                    linear(
+                            "system/" + name + "/join",
+                            "SELECT s._id FROM orders o JOIN " + correlated + " ON s._id = o._id"),
                     linear(
                             "system/" + name + "/exists",
-                            "SELECT _id FROM orders o WHERE EXISTS (SELECT 1 FROM " + correlated + " WHERE s._id = o._id)"));
+                            "SELECT _id FROM orders o WHERE EXISTS (SELECT 1 FROM " + correlated
+                                    + " WHERE s._id = o._id)"));
         });
     }
 

@@ -205,7 +205,9 @@ final class SyncFeatures {
         carrier.sync.registerSubscription(ALL);
         author.sync.start();
         carrier.sync.start();
-        await("the carrier has the orders", () -> carrier.store.execute(ALL).getItems().size() == shop.size);
+        await(
+                "the carrier has the orders",
+                () -> carrier.store.execute(ALL).getItems().size() == shop.size);
         author.sync.stop();
         carrier.sync.stop();
         carrier.updateTransportConfig(config -> config.connect().setTcpServers());
@@ -294,7 +296,8 @@ final class SyncFeatures {
         device.sync.registerSubscription(ALL);
         catchUp(device);
         Semaphore complete = new Semaphore(0);
-        DittoChangeListener listener = result -> complete.release(result.getItems().size());
+        DittoChangeListener listener =
+                result -> complete.release(result.getItems().size());
         device.store.registerObserver(ALL + " WHERE k = :last", Map.of("last", shop.size - 1), listener);
         return () -> {
             shop.execute("INSERT INTO shares SELECT _id, 'ann' AS user FROM orders");

@@ -41,7 +41,8 @@ public final class NpmProject {
         String given = System.getenv(ARCHIVE);
         String archive = given != null
                 ? Path.of(given).toAbsolutePath().toString()
-                : project.execute(List.of(checkout + "/ibid", "package", "--npm")).getLast();
+                : project.execute(List.of(checkout + "/ibid", "package", "--npm"))
+                        .getLast();
         List<String> command = new ArrayList<>(
                 List.of("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error", archive));
         command.addAll(List.of(options));

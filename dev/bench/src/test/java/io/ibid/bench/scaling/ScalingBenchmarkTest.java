@@ -41,7 +41,8 @@ final class ScalingBenchmarkTest {
     void every_function_is_measured() {
         assertThat(Functions.names())
                 .allMatch(name -> FEATURES.stream()
-                        .map(feature -> feature.statement().toLowerCase(Locale.ROOT).replace("`", ""))
+                        .map(feature ->
+                                feature.statement().toLowerCase(Locale.ROOT).replace("`", ""))
                         .anyMatch(statement -> statement.contains(" " + name + "(")));
     }
 
@@ -97,7 +98,11 @@ final class ScalingBenchmarkTest {
     void a_factor_that_is_too_high_is_measured_again() throws Exception {
         double[] largeNs = {90e6};
         SizePair pair = SizePair.measure(
-                "test", Growth.LINEAR, 1, () -> new Usage(1e6, Double.NaN), () -> new Usage(largeNs[0] /= 3, Double.NaN));
+                "test",
+                Growth.LINEAR,
+                1,
+                () -> new Usage(1e6, Double.NaN),
+                () -> new Usage(largeNs[0] /= 3, Double.NaN));
         assertThat(pair.lines()).extracting(Measurement::ratio).containsExactly(10.0);
     }
 

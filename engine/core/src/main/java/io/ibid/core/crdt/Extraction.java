@@ -47,7 +47,8 @@ final class Extraction {
                 raiseFloor(document.reap.actor(i), document.reap.hlc(i));
             }
         }
-        return new Delta(document.vv, document.reap, document.sharedEpochs(), sent, complete, floorVector(), document.hint);
+        return new Delta(
+                document.vv, document.reap, document.sharedEpochs(), sent, complete, floorVector(), document.hint);
     }
 
     private boolean isKnown(Slot slot) {

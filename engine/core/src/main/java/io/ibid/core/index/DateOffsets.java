@@ -60,7 +60,8 @@ public final class DateOffsets {
         Boolean isOnly = known.get(part);
         if (isOnly == null) {
             isOnly = !hasLooseDocuments(snapshot)
- && (range.isEmpty() || isOnlyStored(minutes, range, span.equal().size(), snapshot, limits));
+                    && (range.isEmpty()
+                            || isOnlyStored(minutes, range, span.equal().size(), snapshot, limits));
             if (known.size() >= KNOWN_PARTS_MAX) {
                 known.clear();
             }
@@ -88,7 +89,8 @@ public final class DateOffsets {
                 if ((entry.flags() & Entry.TRUNCATED) != 0) {
                     return false;
                 }
-                Value value = entry.isPlain(key) ? entry.value(key) : entry.values().get(key);
+                Value value =
+                        entry.isPlain(key) ? entry.value(key) : entry.values().get(key);
                 Integer found = DateOrder.offsetMinutes(value);
                 if (found != null && (found != minutes || !DateOrder.hasUsualForm(value))) {
                     return false;

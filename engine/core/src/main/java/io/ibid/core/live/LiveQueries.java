@@ -1,7 +1,5 @@
 package io.ibid.core.live;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.Timers;
 import io.ibid.core.memory.MemoryAccount;
@@ -14,8 +12,10 @@ import io.ibid.core.threshold.QueryThreshold;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -312,7 +312,10 @@ public final class LiveQueries {
     private List<@Nullable Object> stampsOf(LiveQuery query) {
         List<@Nullable Object> stamps = new ArrayList<>();
         try (Published now = published.get()) {
-            query.select().statement().systemCollections().forEach(name -> stamps.add(now.stampOfSystemCollection(name)));
+            query.select()
+                    .statement()
+                    .systemCollections()
+                    .forEach(name -> stamps.add(now.stampOfSystemCollection(name)));
         }
         return stamps;
     }

@@ -1,8 +1,8 @@
 package io.ibid.core.query;
 
-import io.ibid.core.query.function.DateOrder;
 import io.ibid.core.query.access.FieldUse;
 import io.ibid.core.query.expression.Compiler;
+import io.ibid.core.query.function.DateOrder;
 import io.ibid.core.query.function.LikePattern;
 import io.ibid.core.query.function.Truth;
 import io.ibid.core.query.syntax.Expression;

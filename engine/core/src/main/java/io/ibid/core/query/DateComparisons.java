@@ -84,8 +84,10 @@ final class DateComparisons {
         }
         Expression other = right == null ? b : a;
         Expression bound = isLess == (right != null)
-                ? new Expression.Operation(at, Operator.LESS, other, new Expression.Literal(at, DateOrder.textAfter(date)))
-                : new Expression.Operation(at, Operator.GREATER, other, new Expression.Literal(at, DateOrder.textBefore(date)));
+                ? new Expression.Operation(
+                        at, Operator.LESS, other, new Expression.Literal(at, DateOrder.textAfter(date)))
+                : new Expression.Operation(
+                        at, Operator.GREATER, other, new Expression.Literal(at, DateOrder.textBefore(date)));
         return new Expression.And(at, List.of(bound, exact));
     }
 

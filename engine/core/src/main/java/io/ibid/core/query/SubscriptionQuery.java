@@ -133,7 +133,11 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
         boolean strict = canonicalText.startsWith(STRICT_HEAD);
         String text = strict ? canonicalText.substring(STRICT_HEAD.length()) : canonicalText;
         return new Builder(
-                text, strict ? StatementOptions.STRICT : StatementOptions.FLEXIBLE, arguments, /* isCanonical= */ true).query();
+                        text,
+                        strict ? StatementOptions.STRICT : StatementOptions.FLEXIBLE,
+                        arguments,
+                        /* isCanonical= */ true)
+                .query();
     }
 
     /** The inputs and steps of preparing one query. */
@@ -162,7 +166,8 @@ public final class SubscriptionQuery implements RowFilter, IdCondition {
                 requireDeterministic(where);
                 // Older peers cannot parse a key in brackets.
                 where = Binder.resolveKeys(where, text, arguments);
-                Expression byTime = new DateComparisons(part -> ConditionFilter.constant(part, text, arguments)).spelledOut(where);
+                Expression byTime =
+                        new DateComparisons(part -> ConditionFilter.constant(part, text, arguments)).spelledOut(where);
                 ordersDatesByText = isCanonical && !byTime.equals(where);
                 where = isCanonical ? where : byTime;
                 condition = new ConditionFilter(where, text, arguments, Compiler.forCanonicalText(text));

@@ -2,21 +2,17 @@ package io.ibid.core.live;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.plan.StatementOptions;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ObservedDatesTest {
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "SELECT _id FROM c ORDER BY at",
-                "SELECT _id FROM c ORDER BY at DESC LIMIT 5"
-            })
+    @ValueSource(strings = {"SELECT _id FROM c ORDER BY at", "SELECT _id FROM c ORDER BY at DESC LIMIT 5"})
     void an_observer_fails_while_offsets_contradict_its_order(String query) {
         try (LiveRun run = new LiveRun(1, MemoryAccounts.ofHeap(1 << 30).of(MemoryUse.OBSERVERS))) {
             run.upsert("{\"_id\":1,\"at\":\"2026-08-22T00:00:00Z\"}");

@@ -2,11 +2,11 @@ package io.ibid.core.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Collectors;
-import io.ibid.core.value.Value;
-import io.ibid.core.value.Json;
-import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.data.StructRow;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -113,7 +113,9 @@ class DateOrderTest {
         SubscriptionQuery own = subscription("SELECT * FROM t WHERE " + condition);
         SubscriptionQuery sent = SubscriptionQuery.ofCanonical(own.canonicalText(), own.arguments());
         assertThat(sent).isEqualTo(own).isEqualTo(subscription(own.canonicalText()));
-        assertThat(selected(own, documents)).isEqualTo(selected(sent, documents)).isEqualTo(expected);
+        assertThat(selected(own, documents))
+                .isEqualTo(selected(sent, documents))
+                .isEqualTo(expected);
     }
 
     @Test

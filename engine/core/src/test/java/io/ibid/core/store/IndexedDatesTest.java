@@ -55,8 +55,9 @@ class IndexedDatesTest {
             first.upsert(IN_HONOLULU);
 
             try (TestStore store = new TestStore(1, storage.fork())) {
-            assertThat(ids(store, SINCE)).containsExactlyInAnyOrder(-1L, 0L, 1L);
-        }}
+                assertThat(ids(store, SINCE)).containsExactlyInAnyOrder(-1L, 0L, 1L);
+            }
+        }
     }
 
     private TestStore filled() {
@@ -91,7 +92,8 @@ class IndexedDatesTest {
             }
         };
         try (Published snapshot = store.store.published();
-                Result result = Statement.prepare("SELECT _id FROM cars USE INDEX 'i' " + clauses, StatementOptions.FLEXIBLE)
+                Result result = Statement.prepare(
+                                "SELECT _id FROM cars USE INDEX 'i' " + clauses, StatementOptions.FLEXIBLE)
                         .execute(snapshot.source(ReadSettings.SHOWN), Value.Struct.EMPTY, counting)) {
             return result.rest().stream()
                     .map(row -> ((Value.Int) row.value().get("_id")).value())

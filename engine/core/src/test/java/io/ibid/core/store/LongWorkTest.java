@@ -3,7 +3,6 @@ package io.ibid.core.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Timeout;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -113,7 +113,8 @@ class LongWorkTest {
 
         run("DELETE FROM c WHERE _id = 1", Value.NULL, 100_000);
 
-        store.transact(transaction -> assertThat(transaction.source().count("c")).isZero());
+        store.transact(
+                transaction -> assertThat(transaction.source().count("c")).isZero());
     }
 
     /** Copying the remembered epochs for each counter would take minutes. */
@@ -128,7 +129,8 @@ class LongWorkTest {
         assertThatThrownBy(() -> run("DELETE FROM c", Value.NULL, 100_000)).hasMessageStartingWith("the time is up");
         run("DELETE FROM c", Value.NULL, Long.MAX_VALUE);
 
-        store.transact(transaction -> assertThat(transaction.source().count("c")).isZero());
+        store.transact(
+                transaction -> assertThat(transaction.source().count("c")).isZero());
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.ibid.runtime.diagnosis;
 
-import org.jspecify.annotations.Nullable;
 import io.ibid.core.database.Database;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.image.LoginTable;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the undelivered work that a connection alone would not deliver, and that no other check shows: hidden work,

@@ -1,14 +1,14 @@
 package io.ibid.core.query.access;
 
-import io.ibid.core.query.function.DateOrder;
-import io.ibid.core.query.data.Source;
-import io.ibid.core.query.plan.NearDates;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Navigation;
 import io.ibid.core.query.data.Row;
+import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Span;
 import io.ibid.core.query.expression.Scope;
+import io.ibid.core.query.function.DateOrder;
 import io.ibid.core.query.plan.Directives;
+import io.ibid.core.query.plan.NearDates;
 import io.ibid.core.query.plan.Ranges;
 import io.ibid.core.query.plan.Restriction;
 import io.ibid.core.value.Path;
@@ -35,7 +35,8 @@ public record IndexSpans(List<Span> spans, int keys, int fixedKeys, boolean[] co
      * @param conditions the conditions, all of which must be met
      * @param scope the scope in which the conditions' operands are evaluated
      */
-    public static IndexSpans of(IndexShape index, List<Restriction> conditions, Source source, Scope scope, Directives directives) {
+    public static IndexSpans of(
+            IndexShape index, List<Restriction> conditions, Source source, Scope scope, Directives directives) {
         boolean[] covered = new boolean[conditions.size()];
         List<Ranges> used = new ArrayList<>();
         int fixed = 0;

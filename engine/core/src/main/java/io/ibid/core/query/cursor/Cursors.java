@@ -226,7 +226,8 @@ public final class Cursors {
         List<Value.Struct> rows = systemRows(scan.term());
         if (rows instanceof RereadRows reread && !rows.isEmpty()) {
             for (FieldTest key : scan.keys()) {
-                List<Value.Struct> found = reread.candidates(key.path(), key.operands().getFirst().evaluate(scope));
+                List<Value.Struct> found =
+                        reread.candidates(key.path(), key.operands().getFirst().evaluate(scope));
                 rows = found.size() < rows.size() ? found : rows;
             }
         }

@@ -59,7 +59,9 @@ final class FunctionCall implements Evaluator {
         this.resultCache = isConstant ? compiler.newCache() : NO_CACHE;
         this.indexCaches = new int[function.looksUp() && !isConstant ? arguments.length : 0];
         for (int i = 0; i < indexCaches.length; i++) {
-            indexCaches[i] = Compiler.isRowIndependent(written.get(i)) || arguments[i] instanceof EvaluatedOnce ? compiler.newCache() : NO_CACHE;
+            indexCaches[i] = Compiler.isRowIndependent(written.get(i)) || arguments[i] instanceof EvaluatedOnce
+                    ? compiler.newCache()
+                    : NO_CACHE;
         }
     }
 

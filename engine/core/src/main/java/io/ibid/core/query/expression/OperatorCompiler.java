@@ -179,7 +179,9 @@ public final class OperatorCompiler {
             return scope -> SearchedList.searchSorted(
                     operand.evaluate(scope), ((Value.Array) array.evaluate(scope)).elements());
         }
-        int cache = Compiler.isRowIndependent(in.array()) || array instanceof EvaluatedOnce ? compiler.newCache() : CachedList.NONE;
+        int cache = Compiler.isRowIndependent(in.array()) || array instanceof EvaluatedOnce
+                ? compiler.newCache()
+                : CachedList.NONE;
         return scope -> {
             Value x = operand.evaluate(scope);
             Value list = array.evaluate(scope);

@@ -1,6 +1,5 @@
 package io.ibid.core.query.expression;
 
-import java.util.BitSet;
 import io.ibid.core.query.data.MisfitListener;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
@@ -18,6 +17,7 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

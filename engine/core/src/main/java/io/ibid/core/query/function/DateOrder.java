@@ -57,7 +57,8 @@ public final class DateOrder {
         Moment near = moment == null ? null : Moment.ofEpochMs(moment.epochMs() + minutes * 60_000L);
         return near == null
                 ? otherwise
-                : Value.of(near.time().toLocalDateTime().withSecond(0).withNano(0).toString());
+                : Value.of(
+                        near.time().toLocalDateTime().withSecond(0).withNano(0).toString());
     }
 
     /** Returns false only if the value is no date with a zone. It parses nothing. */

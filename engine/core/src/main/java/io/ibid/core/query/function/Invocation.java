@@ -1,9 +1,9 @@
 package io.ibid.core.query.function;
 
-import java.util.BitSet;
 import io.ibid.core.search.SearchMatcher;
 import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /** A function's view of the execution that calls it. */

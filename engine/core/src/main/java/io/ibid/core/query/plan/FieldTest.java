@@ -134,7 +134,9 @@ public record FieldTest(Path path, Kind kind, List<Compiled> operands, boolean c
         Ranges plain = byTotalOrder(low, high);
         if (meetsClock()) {
             Ranges dates = near.allHaveOffset(low, 0) && near.allHaveOffset(high, 0)
-                    ? datesWithin(DateOrder.minuteNear(low, 0, DateOrder.BEFORE_ALL), DateOrder.minuteNear(high, 1, DateOrder.AFTER_ALL))
+                    ? datesWithin(
+                            DateOrder.minuteNear(low, 0, DateOrder.BEFORE_ALL),
+                            DateOrder.minuteNear(high, 1, DateOrder.AFTER_ALL))
                     : datesWithin(DateOrder.textBefore(low), DateOrder.textAfter(high));
             return Ranges.union(List.of(
                     plain,

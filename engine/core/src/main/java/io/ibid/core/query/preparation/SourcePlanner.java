@@ -66,7 +66,7 @@ final class SourcePlanner {
             if (restrictions.of(condition) instanceof Restriction.Test(FieldTest test)
                     && test.kind() == FieldTest.Kind.EQUAL
                     && !FieldUse.of(index, List.of(condition)).readsOwnValues()
-&& !Compiler.readsTheClock(condition)
+                    && !Compiler.readsTheClock(condition)
                     && !Trees.hasSubquery(condition)) {
                 keys.add(test);
             }

@@ -144,7 +144,11 @@ public record SnapshotSource(Published snapshot, ReadSettings settings, SystemRo
     public boolean hasOnlyOffset(IndexShape index, Span span, int minutes, WorkLimits limits) {
         Image image = snapshot.image();
         return indexes().of(index.collection()).contains(index)
-                && image.indexes().finished(index).format().dateOffsets().isOnlyOffset(minutes, span, image.snapshot(), limits);
+                && image.indexes()
+                        .finished(index)
+                        .format()
+                        .dateOffsets()
+                        .isOnlyOffset(minutes, span, image.snapshot(), limits);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.ibid.core.sync.progress;
 
-import java.util.Arrays;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.env.Clock;
@@ -33,6 +32,7 @@ import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

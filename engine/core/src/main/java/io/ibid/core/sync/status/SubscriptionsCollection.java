@@ -1,12 +1,12 @@
 package io.ibid.core.sync.status;
 
-import io.ibid.core.store.read.Published;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.sync.subscription.Subscriptions;

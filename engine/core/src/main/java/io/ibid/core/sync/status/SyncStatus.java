@@ -1,6 +1,5 @@
 package io.ibid.core.sync.status;
 
-import java.util.function.Function;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.PeerKey;
@@ -34,6 +33,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +88,9 @@ public final class SyncStatus {
         }
     }
 
-    private record ReadOnlyCollection(String name, Supplier<List<Value.Struct>> source, Function<Published, @Nullable Object> stamps) implements SystemCollection {
+    private record ReadOnlyCollection(
+            String name, Supplier<List<Value.Struct>> source, Function<Published, @Nullable Object> stamps)
+            implements SystemCollection {
         @Override
         public @Nullable Object stamp(Published now) {
             return stamps.apply(now);

@@ -1,6 +1,5 @@
 package io.ibid.core.sync.status;
 
-import java.util.Optional;
 import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.image.LoginTable;
@@ -13,6 +12,7 @@ import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.value.Value;
 import java.util.AbstractList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** The collection {@code system:undelivered}. It has no limit, because apps decide by it what they may delete. Any thread. */
@@ -27,7 +27,9 @@ final class UndeliveredCollection implements SystemCollection {
 
     @Override
     public Object stamp(Published now) {
-        return List.of(undelivered.stamp(now), Optional.ofNullable(host.access().login().userId()));
+        return List.of(
+                undelivered.stamp(now),
+                Optional.ofNullable(host.access().login().userId()));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.ibid.core.sync.subscription;
 
-import java.util.concurrent.atomic.AtomicLong;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Timers;
 import io.ibid.core.query.SubscriptionQuery;
@@ -11,6 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
