@@ -10,11 +10,10 @@ import java.util.stream.Stream;
 /** The statements, observers and system collections. */
 final class StatementFeatures {
     private static final List<String> SYSTEM_COLLECTIONS = List.of("""
-            active_requests all_collections authors collection_sizes collections data_sync_info dual indexes losses \
+            active_requests all_collections authors collection_sizes collections data_sync_info dual indexes logs losses \
             metrics missing_attachments peer_access peers request_history revocations shared_statements \
             support_bundles sync_degradations sync_diagnosis sync_peers sync_subscriptions system_info \
             transports_info undelivered unsynced_evictions vitals""".split(" "));
-    private static final List<String> OF_DEVICES = List.of("logs");
     private static final List<String> OF_SERVERS = List.of("refused", "undelivered_by_device", "upstream");
 
     private static final String FILL = "INSERT INTO scratch DOCUMENTS (:orders) ON ID CONFLICT DO UPDATE";
@@ -28,9 +27,7 @@ final class StatementFeatures {
                         common(),
                         observers(),
                         undeliveredWork(),
-                        systemCollections(OF_DEVICES),
-                        Stream.concat(SYSTEM_COLLECTIONS.stream(), OF_DEVICES.stream())
-                                .map(StatementFeatures::idleObserver))
+                        SYSTEM_COLLECTIONS.stream().map(StatementFeatures::idleObserver))
                 .flatMap(features -> features)
                 .toList();
     }
