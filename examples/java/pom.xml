@@ -79,4 +79,32 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Writes the class cache that java.options names. -->
+      <id>class-cache</id>
+      <activation><jdk>[25,)</jdk></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>class-cache</id>
+                <phase>package</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${java.home}/bin/java</executable>
+                  <commandlineArgs>-XX:AOTCacheOutput=target/app.aot -cp target/ibid-tasks.jar com.example.tasks.CacheTraining</commandlineArgs>
+                  <outputFile>${project.build.directory}/class-cache.log</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -30,6 +30,7 @@
   </dependencies>
 
   <build>
+    <finalName>${project.artifactId}</finalName>
     <resources>
       <resource><directory>src/main/resources</directory></resource>
       <!-- The server reads the same file. -->
@@ -53,8 +54,49 @@
               <skip>${skipTests}</skip>
             </configuration>
           </execution>
+          <!-- The class cache needs the libraries as plain jars, and not nested in one. -->
+          <execution>
+            <id>extract</id>
+            <phase>package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <commandlineArgs>-Djarmode=tools -jar target/ibid-tasks.jar extract --force --destination target/app</commandlineArgs>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Writes the class cache that java.options names. -->
+      <id>class-cache</id>
+      <activation><jdk>[25,)</jdk></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>class-cache</id>
+                <phase>package</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${java.home}/bin/java</executable>
+                  <commandlineArgs>
+                    -XX:AOTCacheOutput=target/app.aot -Dspring.context.exit=onRefresh -jar target/app/ibid-tasks.jar
+                    --ibid.directory=target/training --ibid.sync.auto-start=false
+                  </commandlineArgs>
+                  <outputFile>${project.build.directory}/class-cache.log</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

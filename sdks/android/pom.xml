@@ -110,7 +110,7 @@
                 <delete file="${base}.aar"/>
                 <touch file="${project.build.directory}/R.txt"/>
                 <zip destfile="${base}.aar">
-                  <fileset dir="src/main" includes="AndroidManifest.xml proguard.txt"/>
+                  <fileset dir="src/main" includes="AndroidManifest.xml baseline-prof.txt proguard.txt"/>
                   <zipfileset file="${base}.jar" fullpath="classes.jar"/>
                   <fileset file="${project.build.directory}/R.txt"/>
                 </zip>

@@ -75,7 +75,7 @@ public final class TasksApp {
         }
     }
 
-    private static String readSchema() throws IOException {
+    static String readSchema() throws IOException {
         try (InputStream schema = TasksApp.class.getResourceAsStream("/schema.dql")) {
             return new String(schema.readAllBytes(), UTF_8);
         }
