@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 
 export const HOST = '127.0.0.1';
+export const FOLDER = process.argv[2];
 
 const POLL_MS = 5;
 

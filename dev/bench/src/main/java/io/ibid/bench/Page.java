@@ -100,6 +100,7 @@ final class Page {
             case "Over SQLite" -> find(lines, encrypted, "sqlite").map(Page::ratio);
             case "RxDB", "PouchDB", "Yjs" ->
                 find(lines, name, column.toLowerCase(Locale.ROOT)).map(one -> number(one.referenceValue()));
+            case "Yjs with fsync" -> find(lines, name, "yjs-fsync").map(one -> number(one.referenceValue()));
             default -> find(lines, name, null).map(one -> number(one.referenceValue()));
         };
     }

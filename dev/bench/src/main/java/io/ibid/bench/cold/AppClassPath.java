@@ -33,6 +33,11 @@ final class AppClassPath {
         return CLASSES.stream().map(AppClassPath::jarOf).collect(Collectors.joining(File.pathSeparator));
     }
 
+    /** Returns the class path of a program of this module that uses only sqlite-jdbc. */
+    static String ofSqlite() {
+        return jarOf(App.class.getName()) + File.pathSeparator + jarOf("org.sqlite.JDBC");
+    }
+
     private static String jarOf(String name) {
         try {
             Class<?> type = Class.forName(name, false, AppClassPath.class.getClassLoader());

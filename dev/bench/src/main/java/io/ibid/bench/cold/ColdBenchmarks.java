@@ -17,7 +17,8 @@ public final class ColdBenchmarks {
         return List.of(
                 new OpenBenchmark("cold/open", 10_000 / divisor),
                 FirstSyncBenchmark.withDefaultHeap("cold/first-10k", 10_000 / divisor),
-                new CachedSyncBenchmark("cold/cached-10k", 10_000 / divisor),
+                new FirstRowBenchmark("cold/first-row"),
+                new PeersBenchmark("cold/peers", 10_000 / divisor, 300 / divisor),
                 FirstSyncBenchmark.withDefaultHeap("cold/first-100k", 100_000 / divisor),
                 FirstSyncBenchmark.withSmallHeap("cold/small-heap", 100_000 / divisor),
                 new WriteWaitBenchmark("cold/write-wait", 100_000 / divisor),

@@ -30,7 +30,7 @@ record UpdateBenchmark(String name, int documents, int updates) implements Bench
                     pair.receiver().call("observe");
                     pair.receiver().read(); // the observer's first result
                     double cpuBeforeMs = pair.cpuMs();
-                    List<Double> sorted = latenciesMs(pair).stream().sorted().toList();
+                    List<Double> sorted = sortedLatenciesMs(pair, updates);
                     cpuMs.add(sender.store(), (pair.cpuMs() - cpuBeforeMs) / updates);
                     p50Ms.add(sender.store(), sorted.get(updates / 2));
                     p99Ms.add(sender.store(), sorted.get(updates * 99 / 100));
@@ -43,13 +43,14 @@ record UpdateBenchmark(String name, int documents, int updates) implements Bench
         return lines;
     }
 
-    private List<Double> latenciesMs(AppPair pair) throws InterruptedException {
+    static List<Double> sortedLatenciesMs(AppPair pair, int updates) throws InterruptedException {
         List<Double> latencies = new ArrayList<>();
         for (String id : Documents.loadedIds(updates)) {
             Thread.sleep(PAUSE_MS);
             long startedMicros = pair.sender().call("update", id);
             latencies.add((pair.receiver().read() - startedMicros) / 1e3);
         }
+        latencies.sort(null);
         return latencies;
     }
 }

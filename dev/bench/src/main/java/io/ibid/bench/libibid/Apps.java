@@ -27,7 +27,7 @@ record Apps(Programs programs, Path folder) {
 
     /** Starts a process that has the documents. Ibid opens the loaded database, and the others insert them. */
     App startSender(Product product, Path loaded, int documents) throws IOException, InterruptedException {
-        App sender = start(product, loaded);
+        App sender = start(product, product == Product.IBID ? loaded : newDatabase());
         if (product != Product.IBID) {
             sender.loadMs(documents);
         }

@@ -26,16 +26,22 @@ final class Comparison {
 
     /** @param goal the goal for the ratio to RxDB */
     List<Measurement> lines(@Nullable Double goal) {
-        return List.of(rounds().compare(row, Product.RXDB.toString(), 1, unit, Better.LOWER, goal), besideYjs());
+        return withOthers(rounds().compare(row, Product.RXDB.toString(), 1, unit, Better.LOWER, goal));
     }
 
     /** Like {@link #lines}, with a goal in the row's unit. */
     List<Measurement> bounded(double bound) {
-        return List.of(rounds().bounded(row, Product.RXDB.toString(), 1, unit, Better.LOWER, bound), besideYjs());
+        return withOthers(rounds().bounded(row, Product.RXDB.toString(), 1, unit, Better.LOWER, bound));
     }
 
-    private Measurement besideYjs() {
-        return rounds().compare(row, Product.YJS.toString(), 2, unit, Better.LOWER, null);
+    private List<Measurement> withOthers(Measurement besideRxdb) {
+        List<Measurement> lines = new ArrayList<>(List.of(besideRxdb));
+        for (Product other : Product.references()) {
+            if (other != Product.RXDB) {
+                lines.add(rounds().compare(row, other.toString(), other.ordinal(), unit, Better.LOWER, null));
+            }
+        }
+        return lines;
     }
 
     private Rounds rounds() {

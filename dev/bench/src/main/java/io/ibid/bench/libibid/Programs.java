@@ -39,14 +39,15 @@ public final class Programs {
     /**
      * Returns the command of an {@link App}. Ibid encrypts its store and its links, and logs its collector's pauses.
      *
-     * @param folder the database of Ibid; the other products keep their data in memory
+     * @param folder the database, unless the product keeps its data in memory
      */
     ProcessBuilder app(Product product, Path folder) throws IOException, InterruptedException {
         if (product != Product.IBID) {
             return new ProcessBuilder(
                     "node",
                     "--max-old-space-size=4096",
-                    peers().resolve(product + ".mjs").toString());
+                    peers().resolve(product + ".mjs").toString(),
+                    folder.toAbsolutePath().toString());
         }
         if (sharedKey == null) {
             sharedKey = SharedKey.generatePem().replaceAll("-----[A-Z ]+-----|\\s", "");

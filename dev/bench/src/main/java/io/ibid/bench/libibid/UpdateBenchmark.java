@@ -71,7 +71,7 @@ record UpdateBenchmark(Programs programs, int documents, int updates) implements
         return lines;
     }
 
-    private static double updateMs(App sender, App receiver, String id) throws InterruptedException {
+    static double updateMs(App sender, App receiver, String id) throws InterruptedException {
         Thread.sleep(PAUSE_MS);
         long startedMicros = sender.call("update", id);
         return (receiver.awaitObserverMicros() - startedMicros) / 1e3;

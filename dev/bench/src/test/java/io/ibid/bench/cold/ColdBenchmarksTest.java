@@ -25,7 +25,8 @@ final class ColdBenchmarksTest {
                 .containsExactly(
                         "cold/open",
                         "cold/first-10k",
-                        "cold/cached-10k",
+                        "cold/first-row",
+                        "cold/peers",
                         "cold/first-100k",
                         "cold/small-heap",
                         "cold/write-wait",
