@@ -12,7 +12,7 @@
   <description>The Java side of libibid, the library for C and the languages that call C.</description>
 
   <properties>
-    <!-- Users get this module compiled, in libibid.so. -->
+    <!-- Users get this module compiled in libibid.so, or inside @ibid/react-native. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -30,6 +30,34 @@
 
   <build>
     <plugins>
+      <!-- React Native runs these classes on Android. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <dependencies>
+          <dependency><groupId>io.ibid</groupId><artifactId>ibid-backport</artifactId><version>${project.version}</version></dependency>
+        </dependencies>
+        <executions>
+          <execution>
+            <id>backport</id>
+            <phase>compile</phase>
+            <goals><goal>java</goal></goals>
+            <configuration>
+              <mainClass>io.ibid.backport.Backport</mainClass>
+              <includePluginDependencies>true</includePluginDependencies>
+              <includeProjectDependencies>false</includeProjectDependencies>
+              <arguments>
+                <argument>android</argument>
+                <argument>${project.build.outputDirectory}</argument>
+                <argument>${maven.multiModuleProjectDirectory}/engine/core/${ibid.target}/classes</argument>
+                <argument>${maven.multiModuleProjectDirectory}/engine/runtime/${ibid.target}/classes</argument>
+                <argument>${maven.multiModuleProjectDirectory}/engine/calls/${ibid.target}/classes</argument>
+                <argument>${maven.multiModuleProjectDirectory}/hosts/jvm/${ibid.target}/classes</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The build of the image reads this file. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -131,7 +131,7 @@ public final class Ditto implements DittoResource {
             if (!config.getExperimental().getSettings().isEmpty()) {
                 SettingWarnings.ofInert("DittoConfig.Experimental");
             }
-            Host.current().onOpened(hosted);
+            hosted.forHost().onOpened();
             stagedStore.writes().addShutdownHook();
         } catch (RuntimeException | Error e) {
             MainThread.runOff(this::abandonOpening);
@@ -406,7 +406,7 @@ public final class Ditto implements DittoResource {
         try {
             database.close((finishCalls() ? CLOSE_DRAIN_MS : CLOSE_ABORT_MS).value());
         } finally {
-            Host.current().onClosed(hosted);
+            hosted.forHost().onClosed();
             stages.close();
             stagedStore.writes().removeShutdownHook();
             finished.countDown();

@@ -1,5 +1,6 @@
 package io.ibid.bridge;
 
+import io.ibid.peer.platform.Host;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
@@ -9,7 +10,10 @@ import java.util.List;
 
 /** The errors that the bridge itself raises, and the messages of all errors. */
 final class Errors {
-    private static final String OR_RAISE = ", or raise the heap with ibid_set_heap_limit or IBID_HEAP_MB";
+    private static final String RAISE = "raise the heap with "
+            + (Host.current().operatingSystem().equals("Android") ? "android:largeHeap" : "ibid_set_heap_limit or IBID_HEAP_MB");
+
+    static final String OR_RAISE = ", or " + RAISE;
 
     /** Parts of what HotSpot, an image and the engine report. An image has its own text for an array that cannot fit. */
     private static final List<String> FULL_HEAP_TEXTS =
@@ -47,7 +51,7 @@ final class Errors {
         return new IbidException(
                 ErrorCode.STORE_BACKEND,
                 "The library has stopped, because an overflow of its heap has left a lock held. Acknowledged writes are"
-                        + " stored, and others may be. Restart the process, and raise the heap with ibid_set_heap_limit or IBID_HEAP_MB");
+                        + " stored, and others may be. Restart the process, and " + RAISE);
     }
 
     static IbidException noDatabase() {
@@ -57,6 +61,10 @@ final class Errors {
     static IbidException queueFull(Limits limits) {
         return invalid("The queue is full: its calls and untaken messages hold more than " + (limits.queueBytes() >> 20)
                 + " MiB, or those of all queues twice that. Take the messages, wait for replies" + OR_RAISE);
+    }
+
+    static IbidException requestTooLong(Limits limits) {
+        return invalid("The request is longer than " + (limits.requestBytes() >> 20) + " MiB. Split it" + OR_RAISE);
     }
 
     static IbidException tooManyWatches(Limits limits) {

@@ -134,6 +134,14 @@ final class Library {
         return queue == null ? Message.CLOSED : queue.mailbox().take(timeoutMs);
     }
 
+    /** Passes on what {@link #request} has returned, for a client that takes all its answers from {@link #next}. */
+    void putIntoMailbox(long handle, byte[] message) {
+        CallQueue queue = queues.get(handle);
+        if (queue != null) {
+            queue.mailbox().put(new Mailbox.Slot(), message);
+        }
+    }
+
     /** Receives a message from the engine. */
     void post(String client, long ticket, Calls.Kind kind, byte[] cbor) {
         CallQueue queue = queues.get(Long.valueOf(client));

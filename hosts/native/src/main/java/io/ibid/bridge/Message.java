@@ -13,11 +13,17 @@ final class Message {
     static final byte[] PENDING = empty(Status.PENDING, 0);
     static final byte[] CLOSED = empty(Status.CLOSED, 0);
 
+    private static final Status[] STATUSES = Status.values();
+
     private Message() {}
 
+    static Status statusOf(byte[] message) {
+        return STATUSES[message[message.length - 1]];
+    }
+
     static boolean reportsFullHeap(byte[] message) {
-        int status = message[message.length - 1];
-        return status == Status.HEAP_FULL_CBOR.ordinal() || status == Status.HEAP_FULL_JSON.ordinal();
+        Status status = statusOf(message);
+        return status == Status.HEAP_FULL_CBOR || status == Status.HEAP_FULL_JSON;
     }
 
     static byte[] empty(Status status, long id) {

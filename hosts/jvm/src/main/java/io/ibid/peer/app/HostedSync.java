@@ -29,9 +29,10 @@ import org.jspecify.annotations.Nullable;
  * {@link Host}. A method returns once its change has taken effect, and throws its failure. The caller opens and closes the
  * ports itself, so no further thread is needed. Any thread but the loop's.
  */
-public final class HostedSync implements HostedDatabase {
+public final class HostedSync {
     private final OpenDatabase database;
     private final SyncLifecycle lifecycle;
+    private final HostedLifecycle forHost;
 
     /** The work that the loop hands to the caller which holds the monitor. */
     private final BlockingQueue<Runnable> work = new LinkedBlockingQueue<>();
@@ -45,25 +46,19 @@ public final class HostedSync implements HostedDatabase {
         this.database = database;
         Transports transports = new Transports(database, server != null, HttpListener::find, work::add);
         this.lifecycle = database.engine().newLifecycle(server, transports);
+        this.forHost = new HostedLifecycle(database, lifecycle, change -> tryAwait(() -> change));
     }
 
     public TransportConditions conditions() {
         return lifecycle.conditions();
     }
 
-    @Override
-    public Path directory() {
-        return database.directory();
+    public HostedLifecycle forHost() {
+        return forHost;
     }
 
-    @Override
     public boolean isSyncActive() {
         return lifecycle.isActive();
-    }
-
-    @Override
-    public boolean needsMulticast() {
-        return isSyncActive() && lifecycle.config().peerToPeer().discoversByMdns();
     }
 
     /** See {@link SyncLifecycle#start}. Returns false if sync is closed. */
@@ -100,16 +95,6 @@ public final class HostedSync implements HostedDatabase {
         database.loop().execute(() -> lifecycle.switchTo(user, secret, done));
     }
 
-    @Override
-    public void setPowerState(PowerState state) {
-        tryAwait(() -> done -> lifecycle.setPowerState(state, done));
-    }
-
-    @Override
-    public void reconnect() {
-        tryAwait(() -> lifecycle::reconnect);
-    }
-
     /** Stops sync for good. Call it before the database closes, since no later call may wait for the loop. */
     public void close() {
         tryChange(() -> {
@@ -119,9 +104,7 @@ public final class HostedSync implements HostedDatabase {
     }
 
     private boolean tryChange(Supplier<SetterOrder.Setter> change) {
-        boolean isOpen = MainThread.callOff(() -> tryAwait(change));
-        Host.current().onSyncChanged(this);
-        return isOpen;
+        return MainThread.callOff(() -> tryAwait(change));
     }
 
     /** Begins a change on the loop, and runs its work until it has ended. Returns false if sync is closed. */

@@ -141,6 +141,7 @@ public final class CallHost implements CallLoop {
         } catch (CompletionException e) {
             throw Thrown.again(Objects.requireNonNull(e.getCause()));
         }
+        databaseCalls.forHost().onOpened();
     }
 
     /** Returns the database, for statements that run on their caller's thread. */
@@ -209,6 +210,7 @@ public final class CallHost implements CallLoop {
         } catch (InterruptedException | RuntimeException e) {
             LOG.error("Closing the database {} failed", database.databaseId(), e);
         } finally {
+            databaseCalls.forHost().onClosed();
             callbacks.close(Long.MAX_VALUE);
             closed.complete(null);
         }

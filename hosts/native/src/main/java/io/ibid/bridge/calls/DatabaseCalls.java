@@ -1,5 +1,6 @@
 package io.ibid.bridge.calls;
 
+import io.ibid.peer.app.HostedLifecycle;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
@@ -31,8 +32,12 @@ final class DatabaseCalls {
     private final ThreadPool settingThread;
     private final ThreadPool fileThreads;
     private final SyncLifecycle sync;
+    private final HostedLifecycle forHost;
     private final boolean hasTabs;
     private final TrustCalls trust;
+
+    /** Loop only. */
+    private boolean hasSyncEnded;
 
     /** Reads the small peer info, so the loop must not call this constructor. */
     DatabaseCalls(OpenDatabase database, OpenOptions options) {
@@ -46,6 +51,19 @@ final class DatabaseCalls {
         database.engine().device().open();
         Transports transports = new Transports(database, server != null, DatabaseCalls::rejectHttp, settingThread);
         this.sync = database.engine().newLifecycle(server, transports);
+        this.forHost = new HostedLifecycle(database, sync, this::startChangeOfHost);
+    }
+
+    HostedLifecycle forHost() {
+        return forHost;
+    }
+
+    private void startChangeOfHost(SetterOrder.Setter change) {
+        database.loop().execute(() -> {
+            if (!hasSyncEnded) {
+                change.start(SetterOrder.logFailure("Following the device's state"));
+            }
+        });
     }
 
     /** The threads start on demand, and end when idle. */
@@ -82,6 +100,7 @@ final class DatabaseCalls {
     /** See {@link CallHost#endSync}. Loop only. */
     void endSync() {
         database.engine().database().assertOnLoop();
+        hasSyncEnded = true;
         sync.close(SetterOrder.logFailure("Stopping the sync of the database " + database.databaseId()));
     }
 

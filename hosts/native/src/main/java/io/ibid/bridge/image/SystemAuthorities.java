@@ -2,6 +2,7 @@ package io.ibid.bridge.image;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ibid.core.platform.AboveApi26;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.transport.tls.Pem;
 import io.ibid.peer.transport.tls.TrustedCertificates;
@@ -27,6 +28,7 @@ import org.slf4j.Logger;
  * The certificate authorities of the system on which the library runs. {@code SSL_CERT_FILE} and {@code SSL_CERT_DIR}
  * replace them. Thread-safe.
  */
+@AboveApi26("Only a runtime that ibid.c has created uses it")
 public final class SystemAuthorities {
     private static final Logger log = Logs.of(SystemAuthorities.class);
 
