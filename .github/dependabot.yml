@@ -49,6 +49,7 @@ updates:
       - /dev/site/api
       - /examples/inspections
       - /examples/node
+      - /examples/react-native
       - /sdks/js
       - /sdks/js/test/support/runners
       # The web templates must name these versions. vue-tsc and the stable mode of svelte-check need TypeScript 6.

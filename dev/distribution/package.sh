@@ -9,7 +9,7 @@ LIBRARY_MODULES=:ibid-bom,:ibid-junit,:ibid-spring-boot-starter,:ibid-server,:ib
 # PackageCommand and InstallCommand have the same options, for completion. These texts need no build.
 explain_package() {
   cat <<'END'
-Usage: ./ibid package [--out DIR] [--all | --maven | --npm | --native | --sdk NAME] [--target PLATFORM]... [--linked]
+Usage: ./ibid package [--out DIR] [--all | --maven | --npm | --react-native | --native | --sdk NAME] [--target PLATFORM]... [--linked]
 Build files of a release, and print their paths. By default these are ibid-VERSION.tar.gz
 and ibid-VERSION.zip, which hold the command line, the server, the manual and the examples.
 With Python 3.11 or newer, they hold the manual also as a site.
@@ -18,6 +18,8 @@ With Python 3.11 or newer, they hold the manual also as a site.
                and Python. The site in its archives has the API references.
   --maven      Build the Maven repository of the libraries for Java, Kotlin and Android.
   --npm        Build the package for browsers and Node. Needs Node and npm.
+  --react-native
+               Build the package for React Native on Android. Needs Node and npm.
   --native     Build the library for C. Needs a C compiler. On Linux x64 it is a native image, which
                needs JDK 25 or GRAALVM_HOME, and about 10 minutes of processor time for its first build.
                On a Mac or any other Linux it runs on a runtime that is linked from this machine's JDK.
@@ -58,8 +60,8 @@ run_package_command() {
     case "$command $option ${value:+VALUE}" in
       "$command -h " | "$command --help ") "explain_$command" && return ;;
       "package --out VALUE" | "install --repository VALUE") folder=$value ;;
-      "package --all " | "package --maven " | "package --npm " | "package --native " | "package --sdk VALUE")
-        [ -z "$kind" ] || fail "package takes only one of --all, --maven, --npm, --native and --sdk" 2
+      "package --all " | "package --maven " | "package --npm " | "package --react-native " | "package --native " | "package --sdk VALUE")
+        [ -z "$kind" ] || fail "package takes only one of --all, --maven, --npm, --react-native, --native and --sdk" 2
         kind=${option#--} sdk=$value
         ;;
       "package --target VALUE") targets+=("$value") ;;
@@ -74,7 +76,8 @@ run_package_command() {
     *) [ -z "${targets[*]:-}$is_linked" ] || fail "--target and --linked need --native, --sdk or --all; the other files serve every platform" 2 ;;
   esac
   version=$(sed -n 's|^  <version>\(.*\)</version>.*|\1|p' "$root/pom.xml")
-  if [ "$command" = install ]; then install_libraries; else "package_${kind:-archives}"; fi
+  kind=${kind:-archives}
+  if [ "$command" = install ]; then install_libraries; else "package_${kind//-/_}"; fi
   drop_lock
 }
 
@@ -249,6 +252,13 @@ stage_npm() {
   stage "$root/sdks/js/target/ibid-sdk-$version.tgz"
 }
 
+pack_react_native() {
+  cd "$root/sdks/js" && npm ci --loglevel=error &&
+    react-native/pack.sh "$version" "$home/package/ibid-maven" target/fast "$staging/ibid-react-native-$version.tgz"
+}
+
+stage_react_native() { run_logged "npm could not build the package for React Native" "$home/npm.log" pack_react_native; }
+
 # Builds the native library for the platform $1 from Maven's jars, into $natives/$1, which gets the header and the licences too.
 build_library() {
   local target=$root/hosts/native/target/fast
@@ -363,6 +373,15 @@ package_npm() {
   deliver
 }
 
+package_react_native() {
+  require --react-native "$(missing_for_npm)"
+  begin_package
+  announce "building the package for React Native, which takes a few minutes"
+  deploy_with_maven "$home/package/ibid-maven" -Plibraries,native -Dibid.javadoc.phase=none -pl :ibid-android,hosts/native -am
+  stage_react_native
+  deliver
+}
+
 begin_native_package() {
   local platform
   require_library_tools
@@ -418,8 +437,9 @@ package_all() {
   stage_archives
   stage_repository
   stage "$root/target/fast/ibid-$version.cdx.json"
-  next_step "building the npm package"
+  next_step "building the npm packages"
   stage_npm
+  stage_react_native
   for platform in $platforms; do
     next_step "building the native library for $platform"
     build_library "$platform"

@@ -23,6 +23,7 @@ checksum_for_libraries() { sources_checksum; }
 checksum_for_package() {
   local folders=(sdks/js hosts/wasm)
   [ "$1" != --sdk ] || folders=("sdks/$2" hosts/native)
+  [ "$1" != --react-native ] || folders=(sdks/js sdks/android sdks/kotlin hosts/native engine/calls)
   sources_checksum
   (cd "$root" && find "${folders[@]}" dev/distribution \( -name target -o -name node_modules -o -name test \) -prune -o -type f -exec cksum {} + |
     LC_ALL=C sort | cksum)

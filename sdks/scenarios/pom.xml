@@ -31,6 +31,11 @@
       <activation><property><name>!ibid.nativeOnly</name></property></activation>
       <dependencies>
         <dependency><groupId>io.ibid</groupId><artifactId>ibid-kotlin-sdk</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+        <!-- Only the process of React Native runs its classes, so they need only be built. -->
+        <dependency>
+          <groupId>io.ibid</groupId><artifactId>ibid-android</artifactId><version>${project.version}</version><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
         <dependency>
           <groupId>io.ibid</groupId><artifactId>ibid-web</artifactId><version>${project.version}</version><scope>test</scope>
           <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

@@ -1,4 +1,4 @@
-// The widget test of ThreeAppsTest, which describes its commands.
+// The widget test for KilledLists, which describes its commands.
 
 import 'dart:convert';
 import 'dart:io';

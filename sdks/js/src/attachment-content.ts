@@ -1,6 +1,7 @@
 import type { Connection } from './connection.ts';
 import { DittoError, messageOf } from './errors.ts';
 import { Logger } from './logger.ts';
+import { isNode } from './node-files.ts';
 
 /** Attachment data is sent to the worker in chunks, so that neither thread is blocked for long. */
 export const CHUNK_BYTES = 256 * 1024;
@@ -8,7 +9,7 @@ export const CHUNK_BYTES = 256 * 1024;
 /** Reads the chunk at an offset, which is empty at the end. An offset may be read again. */
 export type ChunkSource = (offset: number) => Promise<Uint8Array>;
 
-type StoredBlob = { id: string; len: number };
+export type StoredBlob = { id: string; len: number };
 
 const unreachable = new FinalizationRegistry<Pin>((pin) => pin.release());
 
@@ -88,17 +89,24 @@ export class Pin {
     ); // a failure was logged, and has left no pin
   }
 
-  async read(offset: number): Promise<Uint8Array> {
+  async *chunks(): AsyncGenerator<Uint8Array> {
+    for (let offset = 0; offset < this.length; offset += CHUNK_BYTES) {
+      yield await this.request<Uint8Array>('attachments.read', { offset, count: CHUNK_BYTES });
+    }
+  }
+
+  /** Makes a call that reads the blob through its handle. */
+  async request<T>(method: string, args: object): Promise<T> {
     const held = this.#held;
     await held;
     try {
-      return await this.#connection.request('attachments.read', { handle: this.#handle, offset, count: CHUNK_BYTES });
+      return await this.#connection.request(method, { handle: this.#handle, ...args });
     } catch (thrown) {
       if ((thrown as DittoError).code !== 'store/attachment-not-found') {
         throw thrown;
       }
       if (held !== this.#held) {
-        return this.read(offset);
+        return this.request(method, args);
       }
       throw new DittoError(
         'store/attachment-not-found',
@@ -108,12 +116,18 @@ export class Pin {
   }
 }
 
+export function storeChunks(connection: Connection, source: ChunkSource): Promise<Pin> {
+  // Only a tab can freeze while another leads, so no other platform need keep the source.
+  const kept = isNode() || connection.host === 'native' ? undefined : source;
+  return upload(connection, source, (blob) => new Pin(connection, newHandle(), blob, true, kept));
+}
+
 /**
  * Stores a blob durably. The upload restarts if the leader changes meanwhile.
  *
  * @param pin called while the upload still pins the blob
  */
-export async function upload<T>(connection: Connection, source: ChunkSource, pin: (blob: StoredBlob) => T): Promise<T> {
+async function upload<T>(connection: Connection, source: ChunkSource, pin: (blob: StoredBlob) => T): Promise<T> {
   for (;;) {
     let failure: DittoError | undefined;
     const watch = connection.watch(

@@ -1,8 +1,8 @@
-import { CHUNK_BYTES, type ChunkSource, newHandle, Pin, upload } from './attachment-content.ts';
+import { CHUNK_BYTES, type ChunkSource, type Pin, storeChunks } from './attachment-content.ts';
+import { copyToFile, storeFile } from './attachment-files.ts';
 import { check, isObject, kindOf } from './checks.ts';
 import type { Connection } from './connection.ts';
-import { asDittoError, DittoError, type ErrorCode } from './errors.ts';
-import { fileError, isNode, nodeFiles } from './node-files.ts';
+import { asDittoError, DittoError } from './errors.ts';
 
 /** `Uint8Array<ArrayBuffer>`, which a `Blob` accepts, in a form that TypeScript before 5.7 can read. */
 type Bytes = ReturnType<Uint8Array['slice']>;
@@ -16,7 +16,7 @@ export interface AttachmentToken {
   metadata?: AttachmentMetadata;
 }
 
-/** The data of a new attachment. A string is the path of a file, in Node. */
+/** The data of a new attachment. A string is the path of a file, in Node and React Native. */
 export type AttachmentSource = string | ArrayBufferView | ArrayBuffer | Blob;
 
 /**
@@ -52,26 +52,13 @@ export class Attachment implements AttachmentToken {
   }
 
   /** Reads the data in chunks, for an attachment that is too large for memory. */
-  async *chunks(): AsyncGenerator<Uint8Array> {
-    for (let offset = 0; offset < this.len; offset += CHUNK_BYTES) {
-      yield await this.#pin.read(offset);
-    }
+  chunks(): AsyncGenerator<Uint8Array> {
+    return this.#pin.chunks();
   }
 
-  /** In Node, writes the data to a new file. A failure leaves no file behind. */
+  /** In Node and React Native, writes the data to a new file. A failure leaves no file behind. */
   async copyToPath(path: string): Promise<void> {
-    const fs = nodeFiles('Attachment.copyToPath').promises;
-    try {
-      const file = await fs.open(path, 'wx');
-      try {
-        await fs.writeFile(file, this.chunks()).finally(() => file.close());
-      } catch (cause) {
-        await fs.rm(path, { force: true });
-        throw cause;
-      }
-    } catch (cause) {
-      throw fileError(`Copying the attachment ${this.id} to ${path}`, cause);
-    }
+    await copyToFile(this.#pin, path);
   }
 
   /** Lets the device delete the data once no document refers to it. This object can no longer be read. */
@@ -92,17 +79,12 @@ export async function createAttachment(
 ): Promise<Attachment> {
   const checked = copyMetadata(metadata ?? {});
   try {
-    return new Attachment(await addInChunks(connection, content), checked);
+    const pin =
+      typeof content === 'string' ? storeFile(connection, content) : storeChunks(connection, chunksOf(content));
+    return new Attachment(await pin, checked);
   } catch (cause) {
     throw asDittoError(cause, 'store/failed-to-create-attachment');
   }
-}
-
-function addInChunks(connection: Connection, content: AttachmentSource): Promise<Pin> {
-  // Only a tab can freeze while another leads, so Node need not keep the source.
-  const store = (source: ChunkSource) =>
-    upload(connection, source, (blob) => new Pin(connection, newHandle(), blob, true, isNode() ? undefined : source));
-  return typeof content === 'string' ? withFile(content, store) : store(chunksOf(content));
 }
 
 /** @internal */
@@ -149,24 +131,4 @@ function readBlob(blob: Blob): Promise<ArrayBuffer> {
     reader.onerror = () => reject(reader.error);
     reader.readAsArrayBuffer(blob);
   });
-}
-
-const FILE_CODES: Record<string, ErrorCode> = {
-  ENOENT: 'store/attachment-file-not-found',
-  ENOTDIR: 'store/attachment-file-not-found',
-  EISDIR: 'store/attachment-file-not-found',
-  EACCES: 'store/attachment-file-permission-denied',
-  EPERM: 'store/attachment-file-permission-denied',
-};
-
-async function withFile(path: string, store: (source: ChunkSource) => Promise<Pin>): Promise<Pin> {
-  try {
-    const file = await nodeFiles('An attachment from a path').promises.open(path);
-    return await store(async (offset) => {
-      const { buffer, bytesRead } = await file.read(new Uint8Array(CHUNK_BYTES), 0, CHUNK_BYTES, offset);
-      return buffer.subarray(0, bytesRead);
-    }).finally(() => file.close());
-  } catch (cause) {
-    throw fileError(`Attaching the file ${path}`, cause, FILE_CODES);
-  }
 }

@@ -1,4 +1,5 @@
 import { check, isFilledString, isObject } from './checks.ts';
+import { platform } from './client/platforms.ts';
 import type { DittoEncryptionKey } from './encryption-key.ts';
 
 /** Syncs with a server, after a login. */
@@ -7,6 +8,8 @@ export interface DittoConfigConnectServer {
   url: string;
   /** In Node, a PEM file with the only CAs to trust, such as the server's `ca.pem`. */
   serverCaFile?: string;
+  /** In React Native, the text of such a file. */
+  serverCaPem?: string;
 }
 
 /** Has no server. */
@@ -89,8 +92,10 @@ export function checkedCopy(config: DittoConfig): DittoConfig {
   check(isObject(connect), 'config.connect', connect, "an object such as { mode: 'server', url }");
   if (connect.mode === 'server') {
     check(isFilledString(connect.url), 'config.connect.url', connect.url, "a string with the server's URL");
-    const { serverCaFile: file } = connect;
+    const { serverCaFile: file, serverCaPem: pem } = connect;
     check(file == null || isFilledString(file), 'config.connect.serverCaFile', file, 'a path');
+    const isUsable = platform.name === 'react-native' && file == null && isFilledString(pem);
+    check(pem == null || isUsable, 'config.connect.serverCaPem', pem, "React Native's text in place of serverCaFile");
   } else {
     const { mode, privateKey } = connect;
     check(mode === 'smallPeersOnly', 'config.connect.mode', mode, "'server' or 'smallPeersOnly'");

@@ -2,7 +2,7 @@ import { Authenticator } from './authenticator.ts';
 import { isFilledString, requireFunction } from './checks.ts';
 import { Client } from './client/client.ts';
 import { deleteDatabase } from './client/deletion.ts';
-import { nodeOnWasm } from './client/node.ts';
+import { platform, testPlatform } from './client/platforms.ts';
 import type { TakeoverHandler } from './client/takeover.ts';
 import { checkedCopy, DittoConfig } from './config.ts';
 import type { Connection } from './connection.ts';
@@ -10,7 +10,7 @@ import { describeMachine } from './device.ts';
 import { bytesIfIntact, keyBytes } from './encryption-key.ts';
 import { forwardEngineLog } from './engine-log.ts';
 import { DittoError, messageOf } from './errors.ts';
-import { loadEngine, platform, requireSupport } from './init.ts';
+import { loadEngine, requireSupport } from './init.ts';
 import { Logger, logFailure } from './logger.ts';
 import { Logouts } from './logouts.ts';
 import type { Observer } from './observer.ts';
@@ -67,7 +67,7 @@ export class Ditto {
    * @internal
    */
   static async openForTest(config: DittoConfig): Promise<{ ditto: Ditto; connection: Connection }> {
-    const ditto = new Ditto(OPENING, config, nodeOnWasm);
+    const ditto = new Ditto(OPENING, config, testPlatform);
     ditto.sync.needsAddress = false;
     await ditto.#ready();
     return { ditto, connection: ditto.#connection };

@@ -1,7 +1,6 @@
 import { check, isObject, kindOf } from './checks.ts';
-import { browser } from './client/browser.ts';
-import { node } from './client/node.ts';
 import { bodyOf, type Platform } from './client/platform.ts';
+import { platform } from './client/platforms.ts';
 import { DittoError, messageOf } from './errors.ts';
 import { hex, type Start } from './protocol.ts';
 
@@ -16,17 +15,11 @@ export interface InitOptions {
 const WASM_MAGIC = '0061736d';
 
 /** The usual cause of a missing file is a bundler that has moved the package's script. */
-const REMEDIES = {
+const REMEDIES: Record<string, string> = {
   browser:
     "Serve the package's dist/ibid.wasm and dist/ibid-worker.js beside its script, which must stay an ES module. For Vite's development server, list the package in optimizeDeps.exclude",
   node: "A bundle for Node must leave @ibid/sdk external, and be deployed with the package's folder dist (in Next.js: outputFileTracingIncludes)",
 };
-
-// A window of Electron has Node's `process`, but no worker threads.
-const isNode = Boolean(globalThis.process?.versions?.node) && Reflect.get(process, 'type') !== 'renderer';
-
-/** @internal */
-export const platform: Platform = isNode ? node : browser;
 
 let loading: Promise<Start['wasm']> | undefined;
 
@@ -62,10 +55,13 @@ export function loadEngine(source?: WebAssemblyModule): Promise<Start['wasm']> {
 }
 
 async function wasmOf(source?: WebAssemblyModule): Promise<Start['wasm']> {
+  if (!platform.readWasm) {
+    return new Uint8Array();
+  }
   if (kindOf(source) === 'WebAssembly.Module') {
     return source as WebAssembly.Module;
   }
-  const wasm = await read(source);
+  const wasm = await read(source, platform.readWasm);
   if (!(wasm instanceof WebAssembly.Module) && hex(wasm.subarray(0, 4)) !== WASM_MAGIC) {
     throw new Error(
       `${typeof source === 'string' ? source : 'ibid.wasm'} is not WebAssembly, but perhaps the server's page for a missing file`,
@@ -75,16 +71,19 @@ async function wasmOf(source?: WebAssemblyModule): Promise<Start['wasm']> {
 }
 
 /** Tests for members and not for classes, which jsdom lacks and happy-dom replaces. */
-async function read(source?: WebAssemblyModule): Promise<Start['wasm']> {
+async function read(
+  source: WebAssemblyModule | undefined,
+  readWasm: Required<Platform>['readWasm'],
+): Promise<Start['wasm']> {
   if (source == null || typeof source === 'string') {
-    return platform.readWasm(source ?? undefined);
+    return readWasm(source ?? undefined);
   }
   const has = (member: string) => member in Object(source);
   if (has('ok')) {
     return bodyOf(source as Response);
   }
   if (has('href') || has('url')) {
-    return platform.readWasm(source as URL | Request);
+    return readWasm(source as URL | Request);
   }
   if (ArrayBuffer.isView(source)) {
     return new Uint8Array(source.buffer, source.byteOffset, source.byteLength).slice();

@@ -1,6 +1,7 @@
 import { check, kindOf, requireOptionalFunction } from './checks.ts';
 import { type DittoError, messageOf } from './errors.ts';
-import { fileError, isNode, nodeFiles } from './node-files.ts';
+import { exportLog } from './log-export.ts';
+import { isNode, nodeFiles } from './node-files.ts';
 
 export type LogLevel = 'Error' | 'Warning' | 'Info' | 'Debug' | 'Verbose';
 export type CustomLogCallback = (logLevel: LogLevel, message: string) => void;
@@ -59,17 +60,9 @@ export class Logger {
     file = path || undefined;
   }
 
-  /** In Node, writes the last 2,000 lines down to `Debug` to a new file, as gzip of JSON lines. Returns its size in bytes. */
+  /** Writes a new file with gzip of JSON lines, and returns its size: in Node the last 2,000 lines down to `Debug`, in React Native the engine's log. */
   static async exportToFile(path: string): Promise<number> {
-    const fs = nodeFiles('Logger.exportToFile');
-    const lines = recent.map((line) => `${JSON.stringify(line)}\n`).join('');
-    const gzip = process.getBuiltinModule('node:zlib').gzipSync(lines);
-    try {
-      await fs.promises.writeFile(path, gzip, { flag: 'wx' });
-    } catch (cause) {
-      throw fileError(`Exporting the log to ${path}`, cause);
-    }
-    return gzip.byteLength;
+    return exportLog(path, recent);
   }
 
   static log(level: LogLevel, message: string): void {

@@ -4,7 +4,7 @@ import { DittoError, type ErrorCode, messageOf } from './errors.ts';
 export function nodeFiles(operation: string): typeof import('node:fs') {
   const fs = globalThis.process?.getBuiltinModule?.('node:fs');
   if (!fs) {
-    throw new DittoError('unsupported', `${operation} needs the file system of Node, which a browser lacks`);
+    throw new DittoError('unsupported', `${operation} needs the file system of Node, which this platform lacks`);
   }
   return fs;
 }

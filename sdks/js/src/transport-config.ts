@@ -1,5 +1,5 @@
 import { check, isObject } from './checks.ts';
-import { platform } from './init.ts';
+import { platform } from './client/platforms.ts';
 import { Logger } from './logger.ts';
 
 export interface TransportConfigLan {
@@ -85,11 +85,14 @@ export class TransportConfig {
     }
   }
 
-  /** Switches the LAN and Bluetooth on the native library. The Wasm has no such transport. */
+  /** Switches the LAN and Bluetooth on the native library, and in React Native also Wi-Fi Aware. The Wasm has no such transport. */
   setAvailablePeerToPeerEnabled(isEnabled: boolean): void {
     if (platform.host === 'native') {
       this.peerToPeer.lan.isEnabled = isEnabled;
       this.peerToPeer.bluetoothLE.isEnabled = isEnabled;
+    }
+    if (platform.name === 'react-native') {
+      this.peerToPeer.wifiAware.isEnabled = isEnabled;
     }
   }
 

@@ -1,4 +1,4 @@
-"""The Python program of ThreeAppsTest, which describes its commands."""
+"""The Python program for KilledLists, which describes its commands."""
 
 import os
 import sys

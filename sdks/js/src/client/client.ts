@@ -257,7 +257,7 @@ export class Client implements Connection {
 
   /** The instance works while its handlers run, and then closes in order. A write that is in flight therefore has a known outcome. */
   async #onTakeover(isServed: boolean): Promise<void> {
-    const remedy = this.#platform.name === 'node' ? 'Use the newer instance' : 'Reload this tab';
+    const remedy = this.#platform.name === 'browser' ? 'Reload this tab' : 'Use the newer instance';
     const message = `The database in ${this.#directory} was taken over by a newer release of the app. ${remedy}`;
     const revoke = () => this.#revoke(new DittoError('store/closed', `${message}. ${UNKNOWN_OUTCOME}`));
     if (!isServed) {

@@ -6,11 +6,8 @@
 import { engineError } from '../errors.ts';
 import type { Start, ToPage } from '../protocol.ts';
 import { admission, joinOf } from '../worker/terms.ts';
-import type { NativeLibrary } from './native-library.ts';
+import type { NativeHost } from './native-host.ts';
 import type { NativeStream } from './native-stream.ts';
-import { withTrustOfNode } from './native-trust.ts';
-import { processGlobal } from './process-global.ts';
-import { identityOf } from './shared-thread.ts';
 
 /** An instance with its queue. */
 export interface Member {
@@ -32,23 +29,21 @@ type Outcome = 'admitted' | 'dismissed' | 'retry';
 
 export class NativeDatabase {
   readonly #directory: string;
-  readonly #registry: Set<NativeDatabase>;
+  readonly #host: NativeHost;
   readonly #members = new Set<Member>();
   readonly #ended = Promise.withResolvers<void>();
   #phase: Phase = { name: 'new' };
   /** Members enter and leave one at a time, so that the last queue never closes while another is about to attach. */
   #turn: Promise<unknown> = Promise.resolve();
 
-  static of(library: NativeLibrary, directory: string): NativeDatabase {
-    const global = processGlobal() as unknown as Record<symbol, Set<NativeDatabase>>;
-    const key = Symbol.for(`@ibid/sdk/databases of ${library.path}`);
-    global[key] ??= new Set();
-    return [...global[key]].find((each) => each.holds(directory)) ?? new NativeDatabase(directory, global[key]);
+  static of(host: NativeHost, directory: string): NativeDatabase {
+    return [...host.databases].find((each) => each.holds(directory)) ?? new NativeDatabase(host, directory);
   }
 
-  private constructor(directory: string, registry: Set<NativeDatabase>) {
+  private constructor(host: NativeHost, directory: string) {
+    this.#host = host;
     this.#directory = directory;
-    this.#registry = registry.add(this);
+    host.databases.add(this);
   }
 
   get ended(): Promise<void> {
@@ -56,8 +51,8 @@ export class NativeDatabase {
   }
 
   holds(directory: string): boolean {
-    const identity = 'identity' in this.#phase ? this.#phase.identity : identityOf(this.#directory);
-    return identity ? identity === identityOf(directory) : directory === this.#directory;
+    const identity = 'identity' in this.#phase ? this.#phase.identity : this.#host.identityOf?.(this.#directory);
+    return identity ? identity === this.#host.identityOf?.(directory) : directory === this.#directory;
   }
 
   /** Gives the member's queue this database, which it opens if necessary. Fails if the member cannot have it. */
@@ -116,10 +111,15 @@ export class NativeDatabase {
   async #open(member: Member): Promise<void> {
     try {
       await member.prepareFolder();
-      const { database } = await withTrustOfNode(member.start.options, (options) =>
+      const { database } = await this.#host.withTrust(member.start.options, (options) =>
         member.stream.request<{ database: number }>('database.open', options),
       );
-      this.#phase = { name: 'open', handle: database, opener: member.start, identity: identityOf(this.#directory) };
+      this.#phase = {
+        name: 'open',
+        handle: database,
+        opener: member.start,
+        identity: this.#host.identityOf?.(this.#directory),
+      };
       this.#members.add(member);
     } catch (thrown) {
       this.#end();
@@ -129,7 +129,7 @@ export class NativeDatabase {
 
   #end(): void {
     this.#phase = { name: 'ended' };
-    this.#registry.delete(this);
+    this.#host.databases.delete(this);
     this.#ended.resolve();
   }
 

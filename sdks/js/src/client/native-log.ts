@@ -1,6 +1,6 @@
 import { decode, encode } from '../cbor.ts';
 import { Logger, type LogLevel, levelListeners, logFailure } from '../logger.ts';
-import type { NativeLibrary } from './native-library.ts';
+import type { NativeHost } from './native-host.ts';
 import { NativeStream } from './native-stream.ts';
 
 /**
@@ -16,14 +16,14 @@ export class NativeLog {
   #users = 0;
 
   /** The caller must release the result. */
-  static acquire(library: NativeLibrary): NativeLog {
-    NativeLog.#current ??= new NativeLog(library);
+  static acquire(host: NativeHost): NativeLog {
+    NativeLog.#current ??= new NativeLog(host);
     NativeLog.#current.#users++;
     return NativeLog.#current;
   }
 
-  private constructor(library: NativeLibrary) {
-    this.#stream = new NativeStream(library, {
+  private constructor(host: NativeHost) {
+    this.#stream = new NativeStream(host, {
       onAnswer({ body }) {
         const { level = 'Error', message } = decode<{ level?: LogLevel; message: string }>(body);
         Logger.log(level, message);

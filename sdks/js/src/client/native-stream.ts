@@ -1,8 +1,7 @@
-import type { Socket } from 'node:net';
 import { decode, encode } from '../cbor.ts';
-import { engineError, messageOf } from '../errors.ts';
+import { engineError } from '../errors.ts';
 import type { Answer, Command, Failure } from '../protocol.ts';
-import type { NativeLibrary } from './native-library.ts';
+import type { FramePipe, NativeHost } from './native-host.ts';
 
 /** A frame begins with the length of its body, its id, and the length of a method's name or a status. See `ibid_stream_open` in ibid.h. */
 const ID_AT = 4;
@@ -20,12 +19,9 @@ export interface StreamListener {
   onLoss(cause: string): void;
 }
 
-/**
- * One queue of the native library. It is a socket, so no thread of Node waits for the engine. When the thread that owns the socket ends in any way,
- * Node closes it, and the library then closes the queue.
- */
+/** One queue of a native host. */
 export class NativeStream {
-  readonly #socket: Socket;
+  readonly #pipe: FramePipe;
   readonly #listener: StreamListener;
   readonly #closed = Promise.withResolvers<void>();
   readonly #requests = new Map<number, PromiseWithResolvers<unknown>>();
@@ -37,71 +33,45 @@ export class NativeStream {
   /** The bytes of that header or body that have arrived. */
   #received = 0;
 
-  constructor(library: NativeLibrary, listener: StreamListener) {
-    const { Socket } = process.getBuiltinModule('node:net');
+  constructor(host: NativeHost, listener: StreamListener) {
     this.#listener = listener;
-    this.#socket = new Socket({ fd: library.openStream(), readable: true, writable: true });
-    let cause = 'the native library has closed its stream';
-    this.#socket.on('data', (chunk: Uint8Array) => this.#receive(chunk));
-    this.#socket.on('error', (error) => {
-      cause = messageOf(error);
-    });
-    this.#socket.on('close', () => this.#onClosed(cause));
+    this.#pipe = host.openPipe({ onData: (chunk) => this.#receive(chunk), onClosed: (cause) => this.#onClosed(cause) });
   }
 
   send(commands: Command[]): void {
-    this.#socket.cork();
-    for (const command of commands) {
+    const parts = commands.flatMap((command) => {
       if (command.type === 'call') {
-        this.#write(command.id, command.method, command.args);
-      } else if (command.type === 'cancel') {
-        this.#write(command.id, '', NO_BYTES);
+        return frameOf(command.id, command.method, command.args);
       }
+      return command.type === 'cancel' ? frameOf(command.id, '', NO_BYTES) : [];
+    });
+    if (this.#pipe.isWritable && parts.length > 0) {
+      this.#pipe.write(parts);
     }
-    this.#socket.uncork();
   }
 
   /** Makes a request whose answer the listener does not get. The arguments may be CBOR already. */
   request<T>(method: string, args: object = {}): Promise<T> {
-    if (!this.#socket.writable) {
+    if (!this.#pipe.isWritable) {
       return Promise.reject(engineError('store/closed', `The stream to the native library has ended before ${method}`));
     }
     const id = this.#nextOwnId++;
     const outcome = Promise.withResolvers<unknown>();
     this.#requests.set(id, outcome);
-    this.#write(id, method, ArrayBuffer.isView(args) ? (args as Uint8Array) : encode(args));
+    this.#pipe.write(frameOf(id, method, ArrayBuffer.isView(args) ? (args as Uint8Array) : encode(args)));
     return outcome.promise as Promise<T>;
   }
 
   /** Whether the stream keeps the process from exiting, as it does at first. */
   keepAlive(isNeeded: boolean): void {
-    if (isNeeded) {
-      this.#socket.ref();
-    } else {
-      this.#socket.unref();
-    }
+    this.#pipe.keepAlive?.(isNeeded);
   }
 
   /** Resolves once the library has closed the queue. */
   close(): Promise<void> {
     this.#isClosing = true;
-    this.#socket.ref().end();
+    this.#pipe.end();
     return this.#closed.promise;
-  }
-
-  #write(id: number, method: string, body: Uint8Array): void {
-    if (this.#socket.writable) {
-      const head = new Uint8Array(HEADER_BYTES + method.length);
-      const view = new DataView(head.buffer);
-      view.setUint32(0, body.length);
-      view.setBigUint64(ID_AT, BigInt(id));
-      view.setUint8(LAST_BYTE_AT, method.length);
-      for (let i = 0; i < method.length; i++) {
-        head[HEADER_BYTES + i] = method.charCodeAt(i);
-      }
-      this.#socket.write(head);
-      this.#socket.write(body);
-    }
   }
 
   #receive(chunk: Uint8Array): void {
@@ -153,4 +123,16 @@ export class NativeStream {
       this.#listener.onLoss(cause);
     }
   }
+}
+
+function frameOf(id: number, method: string, body: Uint8Array): Uint8Array[] {
+  const head = new Uint8Array(HEADER_BYTES + method.length);
+  const view = new DataView(head.buffer);
+  view.setUint32(0, body.length);
+  view.setBigUint64(ID_AT, BigInt(id));
+  view.setUint8(LAST_BYTE_AT, method.length);
+  for (let i = 0; i < method.length; i++) {
+    head[HEADER_BYTES + i] = method.charCodeAt(i);
+  }
+  return [head, body];
 }

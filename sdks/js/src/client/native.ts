@@ -1,24 +1,19 @@
 import { decode } from '../cbor.ts';
-import { formatOf } from '../folder-format.ts';
 import { logFailure } from '../logger.ts';
 import type { Start, ToPage, ToWorker } from '../protocol.ts';
 import { failureOf } from '../worker/leader.ts';
 import type { DatabaseName } from '../worker/wasm.ts';
 import { type Member, NativeDatabase } from './native-database.ts';
-import type { NativeLibrary } from './native-library.ts';
+import type { NativeHost } from './native-host.ts';
 import { NativeLog } from './native-log.ts';
 import { NativeStream } from './native-stream.ts';
 import { StatementWindow } from './native-window.ts';
 import type { WorkerHandle } from './platform.ts';
 
-/** Runs a task in a worker thread with the Wasm, which alone reads its own folders. */
-export type WasmTask = (start: Start) => Promise<void>;
-
-/** Stands in for a client's worker, with a queue of the native library. */
+/** Stands in for a client's worker, with a queue of a native host. */
 export class NativeWorker implements WorkerHandle {
-  readonly #library: NativeLibrary;
+  readonly #host: NativeHost;
   readonly #directory: string;
-  readonly #runOnWasm: WasmTask;
   readonly #log: NativeLog;
   readonly #member: Member;
   readonly #window = new StatementWindow((commands) => this.#member.stream.send(commands));
@@ -26,11 +21,10 @@ export class NativeWorker implements WorkerHandle {
   #database: NativeDatabase | undefined;
   #termination: Promise<void> | undefined;
 
-  constructor(library: NativeLibrary, start: Start, receive: (message: ToPage) => void, runOnWasm: WasmTask) {
-    this.#library = library;
+  constructor(host: NativeHost, start: Start, receive: (message: ToPage) => void) {
+    this.#host = host;
     this.#directory = decode<DatabaseName>(start.options).directory;
-    this.#runOnWasm = runOnWasm;
-    const stream = new NativeStream(library, {
+    const stream = new NativeStream(host, {
       onAnswer: (answer) => {
         this.#window.onAnswer(answer);
         receive({ type: 'answers', answers: [answer] });
@@ -38,7 +32,7 @@ export class NativeWorker implements WorkerHandle {
       onLoss: (message) => receive({ type: 'crashed', worker: start.worker, message }),
     });
     try {
-      this.#log = NativeLog.acquire(library);
+      this.#log = NativeLog.acquire(host);
     } catch (thrown) {
       stream.close();
       throw thrown;
@@ -72,7 +66,7 @@ export class NativeWorker implements WorkerHandle {
 
   async #open(): Promise<ToPage> {
     while (!this.#termination) {
-      this.#database = NativeDatabase.of(this.#library, this.#directory);
+      this.#database = NativeDatabase.of(this.#host, this.#directory);
       switch (await this.#database.enter(this.#member)) {
         case 'admitted':
           return { type: 'attached', session: this.#member.start.worker };
@@ -85,12 +79,9 @@ export class NativeWorker implements WorkerHandle {
     return { type: 'closed' };
   }
 
-  /** A folder of the Wasm is deleted as it is, because its migration would need the key and free space. */
   async #delete(): Promise<ToPage> {
     const { start, stream } = this.#member;
-    if (formatOf(this.#directory) === 'wasm') {
-      await this.#runOnWasm(start);
-    } else {
+    if (!(await this.#host.tryDeleteFolder?.(this.#directory, start))) {
       await this.#prepareFolder();
       await stream.request('database.delete', start.options);
     }
@@ -99,8 +90,6 @@ export class NativeWorker implements WorkerHandle {
 
   async #prepareFolder(): Promise<void> {
     await this.#log.ready;
-    if (formatOf(this.#directory) !== 'other') {
-      await this.#runOnWasm({ ...this.#member.start, task: 'migrate' });
-    }
+    await this.#host.prepareFolder?.(this.#directory, this.#member.start);
   }
 }

@@ -1,5 +1,6 @@
 import { NativeWorker } from './native.ts';
 import { nativeInstallation } from './native-library.ts';
+import { hostInNode } from './native-node.ts';
 import { bodyOf, hasWasmFeatures, type Platform, request, WASM_REQUIREMENT } from './platform.ts';
 import { processGlobal } from './process-global.ts';
 import { joinThread } from './shared-thread.ts';
@@ -55,7 +56,11 @@ export const node: Platform = {
   startWorker(start, receive) {
     const installation = nativeInstallation();
     return installation.name === 'loaded'
-      ? new NativeWorker(installation.library, start, receive, (task) => runTask(startThread, task))
+      ? new NativeWorker(
+          hostInNode(installation.library, (task) => runTask(startThread, task)),
+          start,
+          receive,
+        )
       : startThread(start, receive);
   },
 };

@@ -10,16 +10,16 @@ export interface WorkerHandle {
   terminate(): Promise<void>;
 }
 
-/** The operations that differ between a browser and Node on the application's side. */
+/** The operations that differ between a browser, Node and React Native on the application's side. */
 export interface Platform {
-  readonly name: 'browser' | 'node';
+  readonly name: 'browser' | 'node' | 'react-native';
   readonly host: Host;
   /** Returns the reason why the engine cannot run here, if there is one. */
   obstacle(): string | undefined;
   /** Returns the canonical name of a directory. */
   resolve(directory: string): string;
-  /** Reads the Wasm from a location, or else from the package, and may compile it meanwhile. */
-  readWasm(location?: string | URL | Request): Promise<Start['wasm']>;
+  /** Reads the Wasm from a location, or else from the package, and may compile it meanwhile. React Native runs no Wasm. */
+  readWasm?(location?: string | URL | Request): Promise<Start['wasm']>;
   /** Loads the other files that `startWorker` needs. */
   prepare?(): Promise<void>;
   /** The death of the worker arrives as the message `crashed`. */

@@ -1,8 +1,7 @@
+import { listen, nextTask } from './rejections.ts';
+
 /** Further unhandled rejections during one transaction are left out, unless they are its own. */
 const MAX_OTHER_REJECTIONS = 1000;
-
-/** Jest gives its tests a copy of `process`, which has no events. */
-const node = (globalThis.process as Partial<NodeJS.Process> | undefined)?.getBuiltinModule?.('node:process');
 
 /** The open transactions in which a statement has failed. The listeners are installed while there is one. */
 const watches = new Set<FailureWatch>();
@@ -17,45 +16,20 @@ function record(promise: Promise<unknown>, reason: unknown, isHeldBack: boolean)
 }
 
 const isWatched = (reason: unknown) => [...watches].some((watch) => watch.failures.has(reason));
-const onNodeUnhandled = (reason: unknown, promise: Promise<unknown>) =>
-  record(promise, reason, node?.listenerCount('unhandledRejection') === 1);
-const onNodeHandled = (promise: Promise<unknown>) => unhandled.delete(promise);
-const onUnhandled = (event: PromiseRejectionEvent) => record(event.promise, event.reason, false);
-const onHandled = (event: PromiseRejectionEvent) => unhandled.delete(event.promise);
 
-function startListening(): void {
-  node?.on('unhandledRejection', onNodeUnhandled).on('rejectionHandled', onNodeHandled);
-  globalThis.addEventListener?.('unhandledrejection', onUnhandled);
-  globalThis.addEventListener?.('rejectionhandled', onHandled);
-}
+/** Undefined while no transaction is watched, and in a runtime that reports no rejections. */
+let endListening: (() => void) | undefined;
 
 /** Gives the rejections that no transaction has thrown back to Node. */
 function stopListening(): void {
-  node?.off('unhandledRejection', onNodeUnhandled).off('rejectionHandled', onNodeHandled);
-  globalThis.removeEventListener?.('unhandledrejection', onUnhandled);
-  globalThis.removeEventListener?.('rejectionhandled', onHandled);
+  endListening?.();
+  endListening = undefined;
   for (const { reason, isHeldBack } of unhandled.values()) {
     if (isHeldBack) {
       Promise.reject(reason);
     }
   }
   unhandled.clear();
-}
-
-/** A browser delays the timers of a hidden tab, but not its messages. */
-function nextTask(): Promise<void> {
-  return new Promise((resolve) => {
-    if (node) {
-      setTimeout(resolve);
-      return;
-    }
-    const { port1, port2 } = new MessageChannel();
-    port1.onmessage = () => {
-      port1.close();
-      resolve();
-    };
-    port2.postMessage(null);
-  });
 }
 
 /**
@@ -78,7 +52,7 @@ export class FailureWatch {
     } catch (thrown) {
       if (!this.#isClosed) {
         if (watches.size === 0) {
-          startListening();
+          endListening = listen({ onUnhandled: record, onHandled: (promise) => unhandled.delete(promise) });
         }
         watches.add(this);
         this.failures.add(thrown);
@@ -105,6 +79,10 @@ export class FailureWatch {
       await nextTask();
       await nextTask();
       isDue = this.#started > started;
+    }
+    if (this.failures.size > 0 && !endListening) {
+      // Any failure may be unobserved, and half a transaction must not be committed.
+      throw [...this.failures][0];
     }
     const own = [...unhandled].filter(([, { reason }]) => this.failures.has(reason));
     for (const [promise] of own) {

@@ -28,7 +28,7 @@ export interface OpenOptions extends DatabaseName {
   language: 'JavaScript';
   encryptionKey?: Uint8Array;
   systemParameters: SystemParameters;
-  platform: 'browser' | 'node';
+  platform: 'browser' | 'node' | 'react-native';
   machine: Machine;
 }
 

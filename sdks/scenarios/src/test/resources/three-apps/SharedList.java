@@ -1,4 +1,6 @@
 import io.ibid.Ditto;
+import java.util.Set;
+import io.ibid.transports.DittoTransportConfig;
 import io.ibid.DittoAuthenticationProvider;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
@@ -7,7 +9,7 @@ import java.util.Map;
 import java.util.Scanner;
 import java.util.stream.Collectors;
 
-/** The Java app of ThreeAppsTest, which describes its commands. */
+/** The Java app for KilledLists, which describes its commands. */
 public final class SharedList {
     private static final String INSERT =
             "INSERT INTO notes DOCUMENTS ({'_id': {'team': 'red', 'key': :title}, 'title': :title})";
@@ -16,16 +18,31 @@ public final class SharedList {
 
     record Note(String title) {}
 
-    public static void main(String[] arguments) throws Exception {
-        DittoConfig config = new DittoConfig.Builder("notes")
+    private static Ditto openWithServer() throws Exception {
+        Ditto ditto = DittoFactory.create(new DittoConfig.Builder("notes")
                 .serverConnect(System.getenv("LIST_SERVER"))
                 .serverCaFile(Path.of(System.getenv("LIST_CA")))
-                .build();
-        try (Ditto ditto = DittoFactory.create(config)) {
-            ditto.getAuth()
-                    .setExpirationHandler((it, timeLeft) -> it.getAuth()
-                            .login(System.getenv("LIST_TOKEN"), DittoAuthenticationProvider.custom("staff"))
-                            .thenRun(() -> {}));
+                .build());
+        ditto.getAuth()
+                .setExpirationHandler((it, timeLeft) -> it.getAuth()
+                        .login(System.getenv("LIST_TOKEN"), DittoAuthenticationProvider.custom("staff"))
+                        .thenRun(() -> {}));
+        return ditto;
+    }
+
+    private static Ditto openInMesh() throws Exception {
+        Ditto ditto = DittoFactory.create(new DittoConfig.Builder("notes")
+                .smallPeersOnlyConnect(System.getenv("LIST_KEY"))
+                .build());
+        DittoTransportConfig.Builder config = new DittoTransportConfig.Builder().setAllPeerToPeerEnabled(false);
+        config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(Integer.parseInt(System.getenv("LIST_PORT")));
+        config.connect().setTcpServers(Set.of(System.getenv("LIST_PEERS").split(",")));
+        ditto.setTransportConfig(config.build());
+        return ditto;
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        try (Ditto ditto = System.getenv("LIST_SERVER") == null ? openInMesh() : openWithServer()) {
             ditto.sync.registerSubscription("SELECT * FROM notes");
             ditto.store.registerObserver("SELECT title FROM notes", result -> {
                 shown = result.getItems().stream()

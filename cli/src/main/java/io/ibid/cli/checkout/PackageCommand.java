@@ -43,6 +43,12 @@ public final class PackageCommand implements Callable<Integer> {
     private boolean npm;
 
     @Option(
+            names = "--react-native",
+            description = "Build ibid-react-native-VERSION.tgz instead, the package for React Native on Android.")
+    @SuppressWarnings("UnusedVariable") // the launcher reads it
+    private boolean reactNative;
+
+    @Option(
             names = "--native",
             description =
                     "Build ibid-native-VERSION-PLATFORM.tar.gz instead, the library for C. Needs a C compiler, and on"
@@ -83,6 +89,6 @@ public final class PackageCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         throw CommandFailure.usage(
-                "run this command by the launcher, as: ./ibid package [--out DIR] [--all | --maven | --npm | --native | --sdk NAME]");
+                "run this command by the launcher, as: ./ibid package [--out DIR] [--all | --maven | --npm | --react-native | --native | --sdk NAME]");
     }
 }

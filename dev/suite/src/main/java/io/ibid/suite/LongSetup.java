@@ -23,7 +23,7 @@ record LongSetup(Workspace workspace) {
         boolean isOnePath = workspace.options().selection() instanceof OnePath;
         Set<LongPart> withSwift = isOnePath
                 ? Set.of(LongPart.SWIFT)
-                : Set.of(LongPart.SWIFT, LongPart.LANGUAGES, LongPart.NATIVE, LongPart.ARCHIVES);
+                : Set.of(LongPart.SWIFT, LongPart.REACT_NATIVE, LongPart.LANGUAGES, LongPart.NATIVE, LongPart.ARCHIVES);
         if (!Collections.disjoint(parts, withSwift)) {
             install("Swift", "sdks/swift/toolchain.sh");
         }

@@ -44,22 +44,27 @@ public final class ShopServer implements AutoCloseable {
 
     /** Starts a server on loopback. */
     public ShopServer(Path folder) throws IOException {
-        this(folder, "127.0.0.1", true);
+        this(folder, "127.0.0.1", true, DATABASE);
+    }
+
+    /** Starts a server on loopback whose database is that of {@link KilledLists}. */
+    public static ShopServer forNotes(Path folder) throws IOException {
+        return new ShopServer(folder, "127.0.0.1", true, "notes");
     }
 
     /** Starts a server on loopback that speaks plain HTTP, and also accepts the development token {@code any token}. */
     public static ShopServer withoutTls(Path folder) throws IOException {
-        return new ShopServer(folder, "127.0.0.1", false);
+        return new ShopServer(folder, "127.0.0.1", false, DATABASE);
     }
 
-    private ShopServer(Path folder, String host, boolean hasTls) throws IOException {
+    private ShopServer(Path folder, String host, boolean hasTls, String databaseId) throws IOException {
         scheme = hasTls ? "https://" : "http://";
         webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         webhook.createContext("/", ShopServer::answerLogin);
         webhook.start();
         String webhookUrl = "http://127.0.0.1:" + webhook.getAddress().getPort();
         WebhookSigner signer = new WebhookSigner(List.of("c2VjcmV0"));
-        database = OpenDatabase.open(DatabaseOptions.server(folder.resolve("server"), DATABASE));
+        database = OpenDatabase.open(DatabaseOptions.server(folder.resolve("server"), databaseId));
         ServerOptions options = new ServerOptions(host, 0)
                 .providerTimeout(Duration.ofMinutes(1))
                 .providers(List.of(new WebhookProvider(PROVIDER, webhookUrl, signer, Duration.ofMinutes(1))));
@@ -79,7 +84,7 @@ public final class ShopServer implements AutoCloseable {
 
     /** Takes a folder and an address, prints the server's URL, and serves until the end of stdin. */
     public static void main(String[] arguments) throws IOException {
-        try (ShopServer server = new ShopServer(Path.of(arguments[0]), arguments[1], true)) {
+        try (ShopServer server = new ShopServer(Path.of(arguments[0]), arguments[1], true, DATABASE)) {
             System.out.println(server.url());
             System.in.transferTo(OutputStream.nullOutputStream());
         }

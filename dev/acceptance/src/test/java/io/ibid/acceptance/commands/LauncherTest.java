@@ -162,7 +162,7 @@ class LauncherTest {
                 .isEqualTo(new Ended(2, "", "error: there is no SDK cobol to package; choose one of: go rust zig\n"));
         assertThat(run(environment, launcher, "package", "--native", "--npm"))
                 .isEqualTo(new Ended(
-                        2, "", "error: package takes only one of --all, --maven, --npm, --native and --sdk\n"));
+                        2, "", "error: package takes only one of --all, --maven, --npm, --react-native, --native and --sdk\n"));
     }
 
     @Test
@@ -239,19 +239,20 @@ class LauncherTest {
                         "ibid-1.2.cdx.json",
                         "ibid-maven-1.2.tar.gz",
                         "ibid-sdk-1.2.tgz",
+                        "ibid-react-native-1.2.tgz",
                         "ibid-native-1.2-linux-x64.tar.gz",
                         "ibid-symbols-1.2-linux-x64.tar.gz",
                         "go",
                         "zig",
                         "SHA256SUMS");
         Command verification = Command.of("sha256sum", "-c", "SHA256SUMS").in(out);
-        assertThat(verification.output()).hasLineCount(9);
+        assertThat(verification.output()).hasLineCount(10);
 
         writeScript(launcher.resolveSibling("sdks/go/package.sh"), "echo newer >\"$IBID_OUT/go\"");
         writeScript(launcher.resolveSibling("sdks/zig/package.sh"), "exit 1");
         assertThat(run(environment, launcher, release).code()).isEqualTo(1);
-        assertThat(out.toFile().list()).hasSize(10);
-        assertThat(verification.output()).hasLineCount(9);
+        assertThat(out.toFile().list()).hasSize(11);
+        assertThat(verification.output()).hasLineCount(10);
     }
 
     @Test
@@ -389,6 +390,7 @@ class LauncherTest {
         writeScript(
                 programs.resolve("node"), "[ \"$1\" = --version ] && echo v22.12.0 || touch target/ibid-sdk-1.2.tgz");
         writeScript(programs.resolve("npm"), "");
+        writeScript(launcher.resolveSibling("sdks/js/react-native/pack.sh"), "touch \"$4\"");
         writeScript(launcher.resolveSibling("dev/site/docs.sh"), """
             missing_for_site() { :; }
             run_docs() { echo "$*" >"$root/docs-options"; }""");

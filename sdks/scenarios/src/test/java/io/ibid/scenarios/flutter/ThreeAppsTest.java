@@ -3,6 +3,8 @@ package io.ibid.scenarios.flutter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ibid.scenarios.ListProcess;
+import io.ibid.scenarios.KilledLists;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.version.Release;
@@ -38,15 +40,10 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A Python program, a Flutter widget test and a Java app have only their packed files. They share one list through the
  * archive's server, with TLS and permissions by membership. They run at the same time, and each is killed while it writes.
- *
- * <p>An app reads one command from each line. It is offline until {@code sync}. It answers {@code add TITLE} with
- * {@code saved TITLE} once the write has returned, and {@code list} with {@code shown} and the titles of its live query.
  */
 @Tag("long")
 @Reads({"examples/logins", "dev/distribution"})
 final class ThreeAppsTest {
-    private static final int KILLS = Integer.getInteger("ibid.kills", 10);
-    private static final int WRITES_IN_A_ROUND = 200;
     private static final String API_KEY = "the-api-key-of-this-test";
     private static final String ARCHIVE = "ibid-" + Release.VERSION;
     private static final String PERMISSIONS = """
@@ -55,12 +52,8 @@ final class ThreeAppsTest {
              "write": {"queriesByCollection": {"notes": ["_id.team IN {{teams}}"]}}}
             """;
 
-    private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Process> processes = new ArrayList<>();
-    private final Set<String> sent = ConcurrentHashMap.newKeySet();
-    private final Set<String> acknowledged = new HashSet<>();
-    private final AtomicInteger lastNumber = new AtomicInteger();
-    private final SplittableRandom random = new SplittableRandom(1);
+    private final KilledLists lists = new KilledLists();
 
     @TempDir
     Path folder;
@@ -69,7 +62,7 @@ final class ThreeAppsTest {
 
     @AfterEach
     void endProcesses() throws InterruptedException {
-        threads.shutdownNow();
+        lists.close();
         for (Process process : processes) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly().waitFor();
@@ -89,27 +82,11 @@ final class ThreeAppsTest {
         addBothUsersTo("red");
         onServer("INSERT INTO notes DOCUMENTS ({'_id': {'team': 'blue'}, 'title': 'of-blue'})");
 
-        for (int kill = 0; kill < KILLS; kill++) {
-            List<Future<List<String>>> rounds = new ArrayList<>();
-            startAndConverge(apps).forEach((name, run) -> {
-                int writesBeforeKill = random.nextInt(1, WRITES_IN_A_ROUND / 4);
-                rounds.add(threads.submit(() -> writeUntilKilled(name, run, writesBeforeKill)));
-            });
-            for (Future<List<String>> round : rounds) {
-                acknowledged.addAll(round.get());
-            }
-        }
+        apps.values().forEach(app -> app.with("LIST_SERVER", url).with("LIST_CA", folder.resolve("server/ca.pem")));
 
-        Collection<ListProcess> survivors = startAndConverge(apps).values();
-        assertThat(acknowledged).as("the kills have interrupted writes").hasSizeLessThan(sent.size());
-        Wait.untilAsserted(() -> {
-            List<String> stored = storedTitles();
-            assertThat(stored).containsAll(acknowledged).allMatch(sent::contains);
-            for (ListProcess survivor : survivors) {
-                assertThat(survivor.shownTitles()).isEqualTo(Set.copyOf(stored));
-            }
-        });
-        System.out.printf("%d kills kept all %d acknowledged writes%n", KILLS * apps.size(), acknowledged.size());
+        Collection<ListProcess> survivors = lists.killWhileWriting(apps);
+
+        lists.awaitAgreement(survivors, this::storedTitles);
         assertThatAppsFollowMemberships(survivors);
     }
 
@@ -119,52 +96,13 @@ final class ThreeAppsTest {
         for (ListProcess app : apps) {
             Wait.untilAsserted(() -> assertThat(app.shownTitles()).containsExactly("of-blue"));
         }
-        assertThat(storedTitles()).containsAll(acknowledged);
+        assertThat(storedTitles()).containsAll(lists.acknowledged());
     }
 
     private void addBothUsersTo(String team) throws Exception {
         for (String user : List.of("ann", "bob")) {
             onServer("INSERT INTO members DOCUMENTS ({'_id': {'team': '%s', 'user': '%s'}})".formatted(team, user));
         }
-    }
-
-    /** Starts the apps, and waits until each shows all acknowledged writes, including a new one of each app. */
-    private Map<String, ListProcess> startAndConverge(Map<String, Command> apps) throws IOException {
-        Map<String, ListProcess> runs = new TreeMap<>();
-        for (var app : apps.entrySet()) {
-            String name = app.getKey();
-            Command command = app.getValue().with("LIST_SERVER", url).with("LIST_CA", folder.resolve("server/ca.pem"));
-            ListProcess run = new ListProcess(start(command));
-            // The app shows its own writes before it syncs, because the server's copy would hide a loss on the device.
-            run.awaitTitles(acknowledged.stream()
-                    .filter(title -> title.startsWith(name))
-                    .collect(Collectors.toSet()));
-            run.send("sync");
-            sendWrite(name, run);
-            acknowledged.add(run.readSaved());
-            runs.put(name, run);
-        }
-        runs.values().forEach(run -> run.awaitTitles(acknowledged));
-        return runs;
-    }
-
-    /** Returns the titles that the app has acknowledged. */
-    private List<String> writeUntilKilled(String name, ListProcess run, int writesBeforeKill) throws Exception {
-        for (int i = 0; i < WRITES_IN_A_ROUND; i++) {
-            sendWrite(name, run);
-        }
-        List<String> saved = new ArrayList<>();
-        while (saved.size() < writesBeforeKill) {
-            saved.add(run.readSaved());
-        }
-        saved.addAll(run.kill());
-        return saved;
-    }
-
-    private void sendWrite(String name, ListProcess run) throws IOException {
-        String title = name + "-" + lastNumber.incrementAndGet();
-        sent.add(title);
-        run.send("add " + title);
     }
 
     /** Returns the folder that {@code -Dibid.release} names, or else builds the archive in a clone. */

@@ -1,4 +1,4 @@
-package io.ibid.scenarios.flutter;
+package io.ibid.scenarios;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,8 +9,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** One run of an app of {@link ThreeAppsTest}. */
-record ListProcess(Process process) {
+/** One run of an app of {@link KilledLists}. */
+public record ListProcess(Process process) {
     private static final String SAVED = "saved ";
     private static final int KILLED_BY_SIGKILL = 128 + 9;
 
@@ -18,7 +18,7 @@ record ListProcess(Process process) {
         process.outputWriter(UTF_8).append(command).append('\n').flush();
     }
 
-    Set<String> shownTitles() throws IOException {
+    public Set<String> shownTitles() throws IOException {
         send("list");
         return Set.of(readAfter("shown ").split(" "));
     }
