@@ -47,7 +47,7 @@ compile_libraries() {
 
 compile_classes() {
   rm -rf classes
-  find "$js/react-native/android/src" "$here/runtime/java" -name '*.java' -print0 |
+  find "$js/react-native/android/src" "$here/runtime/src" -name '*.java' -print0 |
     xargs -0 "$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 --release 17 -nowarn -proc:none -d classes -cp "$ibid:jars/*"
 }
 

@@ -1,12 +1,12 @@
 import io.ibid.Ditto;
-import java.util.Set;
-import io.ibid.transports.DittoTransportConfig;
 import io.ibid.DittoAuthenticationProvider;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
+import io.ibid.transports.DittoTransportConfig;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Scanner;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The Java app for KilledLists, which describes its commands. */
@@ -35,7 +35,11 @@ public final class SharedList {
                 .smallPeersOnlyConnect(System.getenv("LIST_KEY"))
                 .build());
         DittoTransportConfig.Builder config = new DittoTransportConfig.Builder().setAllPeerToPeerEnabled(false);
-        config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(Integer.parseInt(System.getenv("LIST_PORT")));
+        config.listen()
+                .tcp()
+                .isEnabled(true)
+                .interfaceIp("127.0.0.1")
+                .port(Integer.parseInt(System.getenv("LIST_PORT")));
         config.connect().setTcpServers(Set.of(System.getenv("LIST_PEERS").split(",")));
         ditto.setTransportConfig(config.build());
         return ditto;

@@ -21,8 +21,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class LintCommandTest {
-    private static final List<String> EXAMPLES =
-            List.of("android", "flutter", "inspections", "java", "node", "python", "service", "svelte", "vue", "web");
+    private static final List<String> EXAMPLES = List.of(
+            "android",
+            "flutter",
+            "inspections",
+            "java",
+            "node",
+            "python",
+            "react-native",
+            "service",
+            "svelte",
+            "vue",
+            "web");
 
     @TempDir
     private Path folder;

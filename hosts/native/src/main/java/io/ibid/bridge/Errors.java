@@ -1,9 +1,9 @@
 package io.ibid.bridge;
 
-import io.ibid.peer.platform.Host;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.Threads;
 import io.ibid.runtime.calls.Calls;
 import java.util.List;
@@ -11,7 +11,9 @@ import java.util.List;
 /** The errors that the bridge itself raises, and the messages of all errors. */
 final class Errors {
     private static final String RAISE = "raise the heap with "
-            + (Host.current().operatingSystem().equals("Android") ? "android:largeHeap" : "ibid_set_heap_limit or IBID_HEAP_MB");
+            + (Host.current().operatingSystem().equals("Android")
+                    ? "android:largeHeap"
+                    : "ibid_set_heap_limit or IBID_HEAP_MB");
 
     static final String OR_RAISE = ", or " + RAISE;
 

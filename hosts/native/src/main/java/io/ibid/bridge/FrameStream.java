@@ -21,7 +21,8 @@ public final class FrameStream implements AutoCloseable {
 
     /** The queues of the process share a library, which the first of them creates. */
     private static final class ProcessLibrary {
-        static final Library INSTANCE = new Library(Limits.ofHeap(Runtime.getRuntime().maxMemory()));
+        static final Library INSTANCE =
+                new Library(Limits.ofHeap(Runtime.getRuntime().maxMemory()));
     }
 
     private final Library library;

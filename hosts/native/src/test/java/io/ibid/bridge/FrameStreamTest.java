@@ -71,7 +71,10 @@ class FrameStreamTest {
         byte[] insert = frame(2, "store.execute", JsonClient.query("INSERT INTO cars DOCUMENTS ({`_id`: 1})"));
         byte[] select = frame(3, "store.execute", JsonClient.query("SELECT _id FROM cars"));
 
-        stream.send(ByteBuffer.allocate(insert.length + select.length).put(insert).put(select).array());
+        stream.send(ByteBuffer.allocate(insert.length + select.length)
+                .put(insert)
+                .put(select)
+                .array());
 
         assertThat(next().id()).isEqualTo(2);
         assertThat(next().reply()).isEqualTo("{'rows':[{'_id':1}]}");
@@ -99,7 +102,8 @@ class FrameStreamTest {
 
     @Test
     void an_oversized_request_fails_alone() {
-        assertThat(call("store.execute", JsonClient.query("x".repeat(REQUEST_BYTES))).error())
+        assertThat(call("store.execute", JsonClient.query("x".repeat(REQUEST_BYTES)))
+                        .error())
                 .contains("longer than 1 MiB");
         assertThat(call("sync.isActive", "{}").reply()).isEqualTo("false");
     }

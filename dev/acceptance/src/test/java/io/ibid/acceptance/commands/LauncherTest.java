@@ -161,8 +161,11 @@ class LauncherTest {
         assertThat(run(environment, launcher, "package", "--sdk", "cobol"))
                 .isEqualTo(new Ended(2, "", "error: there is no SDK cobol to package; choose one of: go rust zig\n"));
         assertThat(run(environment, launcher, "package", "--native", "--npm"))
-                .isEqualTo(new Ended(
-                        2, "", "error: package takes only one of --all, --maven, --npm, --react-native, --native and --sdk\n"));
+                .isEqualTo(
+                        new Ended(
+                                2,
+                                "",
+                                "error: package takes only one of --all, --maven, --npm, --react-native, --native and --sdk\n"));
     }
 
     @Test

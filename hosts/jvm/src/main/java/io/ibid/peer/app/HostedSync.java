@@ -1,7 +1,6 @@
 package io.ibid.peer.app;
 
 import io.ibid.peer.platform.Host;
-import io.ibid.peer.platform.HostedDatabase;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.platform.Uninterruptibly;
 import io.ibid.peer.runtime.HttpListener;
@@ -9,12 +8,10 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.Departure;
 import io.ibid.runtime.statement.Thrown;
-import io.ibid.runtime.sync.PowerState;
 import io.ibid.runtime.sync.SetterOrder;
 import io.ibid.runtime.sync.SyncLifecycle;
 import io.ibid.runtime.sync.TransportConditions;
 import io.ibid.runtime.sync.TransportConfig;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package io.ibid.bridge.calls;
 
-import io.ibid.peer.app.HostedLifecycle;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.app.HostedLifecycle;
 import io.ibid.peer.app.SettingWarnings;
 import io.ibid.peer.app.Transports;
 import io.ibid.peer.platform.ThreadPool;

@@ -2,8 +2,8 @@ package io.ibid.bridge.image;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.ibid.core.platform.AboveApi26;
 import io.ibid.core.env.Logs;
+import io.ibid.core.platform.AboveApi26;
 import io.ibid.peer.transport.tls.Pem;
 import io.ibid.peer.transport.tls.TrustedCertificates;
 import java.io.File;

@@ -9,7 +9,6 @@ import io.ibid.server.ServerOptions;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.NpmPackage;
 import io.ibid.testkit.Programs;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -120,6 +119,10 @@ final class HermesTest {
     private String resultOf(Command program) throws Exception {
         String output = program.in(folder).output();
         assertThat(output).contains(RESULT);
-        return output.substring(output.indexOf(RESULT) + RESULT.length()).lines().findFirst().orElseThrow().replace('"', '\'');
+        return output.substring(output.indexOf(RESULT) + RESULT.length())
+                .lines()
+                .findFirst()
+                .orElseThrow()
+                .replace('"', '\'');
     }
 }

@@ -31,15 +31,19 @@ final class MixedListTest {
         try (ShopServer server = ShopServer.forNotes(folder);
                 KilledLists lists = new KilledLists()) {
             for (Command app : apps.values()) {
-                app.with("LIST_SERVER", server.url()).with("LIST_CA", server.caFile()).with("LIST_TOKEN", "manager");
+                app.with("LIST_SERVER", server.url())
+                        .with("LIST_CA", server.caFile())
+                        .with("LIST_TOKEN", "manager");
             }
             apps.get("react").with("LIST_CA_PEM", Files.readString(server.caFile()));
 
             Collection<ListProcess> survivors = lists.killWhileWriting(apps);
 
-            lists.awaitAgreement(survivors, () -> server.execute("SELECT title FROM notes", Map.of()).stream()
-                    .map(row -> (String) row.get("title"))
-                    .toList());
+            lists.awaitAgreement(
+                    survivors,
+                    () -> server.execute("SELECT title FROM notes", Map.of()).stream()
+                            .map(row -> (String) row.get("title"))
+                            .toList());
         }
     }
 

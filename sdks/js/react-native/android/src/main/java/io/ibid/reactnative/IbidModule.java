@@ -1,7 +1,5 @@
 package io.ibid.reactnative;
 
-import java.nio.file.Paths;
-import java.nio.file.Files;
 import com.facebook.react.bridge.Arguments;
 import com.facebook.react.bridge.Promise;
 import com.facebook.react.bridge.ReactApplicationContext;
@@ -12,6 +10,8 @@ import io.ibid.bridge.FrameStream;
 import io.ibid.core.error.IbidException;
 import io.ibid.kotlin.transports.DittoSyncPermissions;
 import io.ibid.peer.platform.Host;
+import java.nio.file.Files;
+import java.nio.file.Paths;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -113,7 +113,10 @@ public final class IbidModule extends ReactContextBaseJavaModule {
     @ReactMethod
     public void createTemporaryFile(String bytes, Promise promise) {
         byte[] content = Base64.getDecoder().decode(bytes);
-        settleLater(promise, () -> Files.write(Files.createTempFile("serverCaPem", ".pem"), content).toString());
+        settleLater(
+                promise,
+                () -> Files.write(Files.createTempFile("serverCaPem", ".pem"), content)
+                        .toString());
     }
 
     @ReactMethod
