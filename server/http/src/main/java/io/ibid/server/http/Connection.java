@@ -80,7 +80,7 @@ public final class Connection {
         try {
             channel.close();
         } catch (IOException e) {
-            LOG.warn("Closing a connection to make space for a new one failed: {}", e.getMessage());
+            LOG.warn("Closing an unused connection failed: {}", e.getMessage());
         }
     }
 }

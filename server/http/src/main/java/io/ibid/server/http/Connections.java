@@ -82,6 +82,16 @@ public final class Connections {
                 .ifPresent(Connection::evict);
     }
 
+    /** Closes the connections that have waited that long for a request. Any thread. */
+    void closeIdle(Duration limit) {
+        long now = System.nanoTime();
+        for (Connection connection : accepted.values()) {
+            if (connection.isIdle() && now - connection.sinceNs() > limit.toNanos()) {
+                connection.evict();
+            }
+        }
+    }
+
     /** Called on the connection's thread when the header of a request has arrived. */
     void onRequest(SocketAddress remote) {
         Connection connection = Connection.current();

@@ -76,7 +76,7 @@ public final class HttpEndpoint implements AutoCloseable {
         InetAddress address = address(host, port);
         Duration timeout = Duration.ofMillis(HTTP_READ_TIMEOUT_MS.value());
         Connections connections = new Connections();
-        ReadTimeout readTimeout = new ReadTimeout(timeout);
+        ReadTimeout readTimeout = new ReadTimeout(timeout, connections);
         HandshakeQueue queue = new HandshakeQueue(backlog);
         Http1Config http = Http1Config.builder()
                 .addReceiveListener(

@@ -30,6 +30,7 @@ final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseabl
     private final ConcurrentMap<Thread, Long> ends = new ConcurrentHashMap<>();
 
     private final Duration silence;
+    private final Connections connections;
     private final Thread watch;
 
     /**
@@ -37,8 +38,9 @@ final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseabl
      *
      * @param silence the timeout for a whole header, and for each part of a body
      */
-    ReadTimeout(Duration silence) {
+    ReadTimeout(Duration silence, Connections connections) {
         this.silence = silence;
+        this.connections = connections;
         this.watch = Thread.ofVirtual().name("http-read-timeout").start(() -> FullHeap.outlast(this::watch));
     }
 
@@ -58,6 +60,8 @@ final class ReadTimeout implements Http1ConnectionListener, Filter, AutoCloseabl
                         thread.interrupt(); // closes the connection from which it reads
                     }
                 });
+                // The web server closes these sooner, but its timer does not come back after a full heap.
+                connections.closeIdle(silence.multipliedBy(2));
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();

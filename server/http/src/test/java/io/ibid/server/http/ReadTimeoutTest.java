@@ -55,7 +55,7 @@ public final class ReadTimeoutTest {
     /** Run by the test of the server's thresholds. On a socket, the web server's own idle timeout may come first. */
     public static void aThreadThatAwaitsAHeaderIsInterrupted(Tuning tuning) {
         try (Tuning.Scope scope = tuning.install();
-                ReadTimeout timeout = new ReadTimeout(Duration.ofMillis(15))) {
+                ReadTimeout timeout = new ReadTimeout(Duration.ofMillis(15), new Connections())) {
             assertThatThrownBy(() -> {
                         timeout.prologue(null, null);
                         Thread.sleep(Wait.LIMIT);
