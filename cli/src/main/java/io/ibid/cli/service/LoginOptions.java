@@ -102,6 +102,12 @@ final class LoginOptions {
     private @Nullable Integer timeoutSeconds;
 
     @Option(
+            names = "--auth-plain-http",
+            description = "Allow http for a webhook or an --oidc-discovery on another host. Whoever controls that network"
+                    + " can forge logins.")
+    private boolean allowsPlainHttp;
+
+    @Option(
             names = "--dev-token",
             paramLabel = "T",
             description = "The token of development logins, which have every right. Default: without a provider,"
@@ -124,6 +130,9 @@ final class LoginOptions {
         try {
             providers.addAll(webhookProviders(mainDatabaseId));
             providers.addAll(oidcProviders(mainDatabaseId));
+            if (!allowsPlainHttp) {
+                providers.forEach(IdentityProvider::requireConfidential);
+            }
             if (devPermissions != null) {
                 if (devToken == null) {
                     throw CommandFailure.usage("--dev-permissions needs --dev-token");
@@ -134,7 +143,7 @@ final class LoginOptions {
         } catch (IbidException e) {
             throw CommandFailure.usage(String.valueOf(e.getMessage()));
         }
-        server.developmentToken(devToken).providers(providers).providerTimeout(timeout());
+        server.developmentToken(devToken).providers(providers).providerTimeout(timeout()).allowsPlainProviders(allowsPlainHttp);
     }
 
     private List<WebhookProvider> webhookProviders(String mainDatabaseId) {

@@ -3,6 +3,7 @@ package io.ibid.cli.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
 import io.ibid.server.ServerOptions;
 import io.ibid.server.auth.IdentityProvider;
 import io.ibid.transfer.message.CommandFailure;
@@ -54,12 +55,27 @@ final class LoginOptionsTest {
         assertThat(databases).filteredOn(providers.getLast()::serves).containsExactly("north", "south");
     }
 
+    @Test
+    void keys_from_another_host_without_tls_need_the_option(@TempDir Path folder) throws IOException {
+        Path template = Files.writeString(folder.resolve("permissions.json"), "{\"read\":{\"everything\":true}}");
+        List<String> issuer = new ArrayList<>(List.of(
+                "--oidc-issuer=sso=https://sso.invalid",
+                "--oidc-discovery=sso=http://keys.invalid",
+                "--oidc-audience=sso=ibid",
+                "--oidc-permissions=sso=" + template));
+        assertThatThrownBy(() -> providers(issuer.toArray(String[]::new))).hasMessageContaining("--auth-plain-http");
+
+        issuer.add("--auth-plain-http");
+        assertThat(providers(issuer.toArray(String[]::new))).hasSize(1);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --auth-webhook http://127.0.0.1:1/?key=hidden                          | must start with PROVIDER=
             --auth-webhook a=hidden                                                | must start with https://
             --auth-webhook a=http://127.0.0.1:1 --auth-webhook a=http://127.0.0.1:2 | twice
             --auth-webhook a=http://127.0.0.1:1 --auth-timeout 30                  | less than the 30 seconds
+            --auth-webhook a=http://auth.invalid/hidden                            | --auth-plain-http
             --webhook-secret hidden                                                | needs --auth-webhook
             --oidc-issuer a=http://127.0.0.1:1                                     | needs --oidc-audience a=AUDIENCE
             --oidc-audience a=ibid                                                 | has no --oidc-issuer

@@ -33,6 +33,7 @@ public final class ServerOptions {
     private boolean acceptsDevices = true;
     private List<SinkType> sinkTypes = List.of();
     private List<IdentityProvider> providers = List.of();
+    private boolean allowsPlainProviders;
     private Duration providerTimeout = Duration.ofMillis(TransportThreshold.PROVIDER_TIMEOUT_MS.value());
     private @Nullable String developmentToken;
     private @Nullable String defaultToken;
@@ -170,6 +171,16 @@ public final class ServerOptions {
 
     public ServerOptions providers(List<IdentityProvider> all) {
         providers = List.copyOf(all);
+        return this;
+    }
+
+    /** Returns whether a provider that the operator adds to a single database may be on another host without TLS. */
+    public boolean allowsPlainProviders() {
+        return allowsPlainProviders;
+    }
+
+    public ServerOptions allowsPlainProviders(boolean allows) {
+        allowsPlainProviders = allows;
         return this;
     }
 

@@ -35,6 +35,7 @@ public final class DatabaseProviders {
     private final IdentityProviders ofServer;
     private final boolean isMain;
     private final Duration timeout;
+    private final boolean allowsPlainHttp;
 
     private final ReentrantLock lock = new ReentrantLock();
     /**
@@ -48,17 +49,18 @@ public final class DatabaseProviders {
      *
      * @param timeout the timeout of each request to a provider
      */
-    public DatabaseProviders(HostedDatabase database, IdentityProviders ofServer, boolean isMain, Duration timeout) {
+    public DatabaseProviders(HostedDatabase database, IdentityProviders ofServer, boolean isMain, Duration timeout, boolean allowsPlainHttp) {
         this.databaseId = database.id();
         this.configuration = database.configuration();
         this.ofServer = ofServer;
         this.isMain = isMain;
         this.timeout = timeout;
+        this.allowsPlainHttp = allowsPlainHttp;
         Value.Struct stored = stored();
         for (int i = 0; i < stored.size(); i++) {
             try {
-                own.put(stored.name(i), ProviderDefinition.parse((Value.Struct) stored.value(i), databaseId, timeout));
-            } catch (IbidException e) { // a newer release may have written it
+                own.put(stored.name(i), parse((Value.Struct) stored.value(i)));
+            } catch (IbidException e) { // a newer release, or a server with other options, may have written it
                 log.error(
                         "The provider {} of the database {} accepts no login until it is set again: {}",
                         stored.name(i),
@@ -66,6 +68,14 @@ public final class DatabaseProviders {
                         e.getMessage());
             }
         }
+    }
+
+    private ProviderDefinition parse(Value.Struct json) {
+        ProviderDefinition definition = ProviderDefinition.parse(json, databaseId, timeout);
+        if (!allowsPlainHttp && definition instanceof ProviderDefinition.External(IdentityProvider provider)) {
+            provider.requireConfidential();
+        }
+        return definition;
     }
 
     private Value.Struct stored() {
@@ -112,7 +122,7 @@ public final class DatabaseProviders {
      * @throws Rejection 409 if the database has too many providers
      */
     public String set(Value.Struct json, Consumer<IdentityProviders> user) {
-        ProviderDefinition definition = ProviderDefinition.parse(json, databaseId, timeout);
+        ProviderDefinition definition = parse(json);
         String name = definition.name();
         return locked(() -> {
             if (DATABASE_PROVIDERS.isExceededBy(stored().with(name, json).size())) {

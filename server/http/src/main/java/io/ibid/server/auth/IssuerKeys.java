@@ -71,13 +71,14 @@ final class IssuerKeys {
                 ? ProviderClient.parseUrl(subject, issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration")
                 : ProviderClient.parseUrl("the keys of " + subject, discoveryUrl);
         this.client = new ProviderClient(subject, timeout);
-        if (!ProviderClient.isConfidential(start)) {
-            if (isStandard) {
-                throw new IbidException(
-                        ErrorCode.VALIDATION, subject + " must use https://, or the network could replace its keys");
-            }
-            log.warn("the keys of {} come from another host without TLS: that network can forge logins", subject);
+        if (isStandard && !isConfidential()) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION, subject + " must use https://, or the network could replace its keys");
         }
+    }
+
+    boolean isConfidential() {
+        return ProviderClient.isConfidential(start);
     }
 
     /** Returns the origin of the URL at which discovery begins. */

@@ -82,6 +82,11 @@ public final class OidcProvider implements IdentityProvider {
     }
 
     @Override
+    public boolean isConfidential() {
+        return keys.isConfidential();
+    }
+
+    @Override
     public boolean serves(String databaseId) {
         return !audiencesOf(databaseId).isEmpty();
     }

@@ -11,12 +11,9 @@ import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Asks the operator's own HTTP service about each login. The contract is in docs/reference/logins.md. */
 public final class WebhookProvider implements IdentityProvider {
-    private static final Logger log = LoggerFactory.getLogger(WebhookProvider.class);
     private static final String ALL_DATABASES = "*";
     private static final long MAX_EXPIRATION_SECONDS = 0xFFFF_FFFFL;
 
@@ -45,9 +42,11 @@ public final class WebhookProvider implements IdentityProvider {
         this.url = ProviderClient.parseUrl(subject, url);
         this.signer = signer;
         this.client = new ProviderClient(subject, timeout);
-        if (!ProviderClient.isConfidential(this.url)) {
-            log.warn("{} is on another host and has no TLS: the network can read tokens and forge responses", subject);
-        }
+    }
+
+    @Override
+    public boolean isConfidential() {
+        return ProviderClient.isConfidential(url);
     }
 
     @Override

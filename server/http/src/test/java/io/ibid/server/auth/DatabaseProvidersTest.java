@@ -104,6 +104,19 @@ final class DatabaseProvidersTest {
     }
 
     @Test
+    void a_webhook_on_another_host_without_tls_needs_the_servers_option() {
+        String plain = "{'type':'webhook','name':'staff','url':'http://auth.invalid'}";
+        assertThat(server.call("POST", "/shop" + PATH, plain).body()).contains("--auth-plain-http");
+        server.close();
+        server = new RealServer(data, options -> options.allowsPlainProviders(true));
+        set("shop", plain);
+        server.close();
+        startServer();
+
+        assertThat(server.call("GET", "/shop" + PATH, null).body()).doesNotContain("auth.invalid");
+    }
+
+    @Test
     void the_servers_token_opens_only_the_main_database() throws Exception {
         assertThat(status("demo", DEVELOPMENT, "of-server")).isEqualTo(200);
         assertThat(logIn("shop", DEVELOPMENT, "of-server").body()).contains("refused", "providers set");
