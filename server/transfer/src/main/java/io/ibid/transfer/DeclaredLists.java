@@ -1,5 +1,7 @@
 package io.ibid.transfer;
 
+import java.util.stream.Stream;
+import java.util.regex.Pattern;
 import io.ibid.core.list.StoredList;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeKind;
@@ -13,6 +15,32 @@ final class DeclaredLists {
     /** @param definition null if the schema does not declare the collection */
     static Value.Struct asArrays(Value.Struct document, @Nullable FieldShape definition) {
         return (Value.Struct) convert(document, definition);
+    }
+
+    /**
+     * Returns a condition for a statement that ignores the schema, in which the declared lists are arrays nevertheless.
+     *
+     * @param collection as it is written in a statement
+     * @param where blank for all documents
+     */
+    static String condition(String collection, String where, @Nullable FieldShape definition) {
+        boolean namesList = definition != null && listNames(definition).anyMatch(name -> hasWord(where, name));
+        return namesList
+                ? "_id IN (SELECT /*+ {\"#undeclared\": false} */ _id FROM " + collection + " WHERE (\n" + where + "\n))"
+                : where;
+    }
+
+    /** Returns the names of the fields that are or hold a list. */
+    private static Stream<String> listNames(FieldShape definition) {
+        return definition.fields().keySet().stream().filter(name -> hasList(definition.child(name)));
+    }
+
+    private static boolean hasList(@Nullable FieldShape shape) {
+        return shape != null && (shape.kind() == ShapeKind.LIST || hasList(shape.element()) || listNames(shape).findAny().isPresent());
+    }
+
+    private static boolean hasWord(String text, String word) {
+        return Pattern.compile("(?<!\\w)" + Pattern.quote(word) + "(?!\\w)").matcher(text).find();
     }
 
     private static Value convert(Value stored, @Nullable FieldShape shape) {

@@ -126,7 +126,7 @@ public final class Exporter {
                     default -> new JsonDocumentWriter(out, format == ExportFormat.JSON);
                 };
                 DocumentQuery query =
-                        new DocumentQuery(client, reference(collection), where, feedback.cancellation())) {
+                        new DocumentQuery(client, reference(collection), conditionFor(collection), feedback.cancellation())) {
             if (!query.hasTypes()) {
                 warnings.add(
                         "the server is too old to report field types; counters, binary values and attachments are written as plain values");
@@ -138,6 +138,10 @@ public final class Exporter {
             requireCollection();
             writer.finish();
         }
+    }
+
+    private String conditionFor(String name) {
+        return where.isBlank() ? where : DeclaredLists.condition(reference(name), where, client.definitionOf(name));
     }
 
     private void warnOfLoss(TypedDocument.TypedPath field) {
@@ -187,7 +191,7 @@ public final class Exporter {
                 new HashSet<>(); // for each collection, because one can be imported without the others
         String from = reference(name);
         boolean hasMergeStates = DocumentQuery.knowsMergeStates(client, from);
-        try (DocumentQuery query = new DocumentQuery(client, from, where, feedback.cancellation(), hasMergeStates)) {
+        try (DocumentQuery query = new DocumentQuery(client, from, conditionFor(name), feedback.cancellation(), hasMergeStates)) {
             if (!query.hasTypes()) {
                 throw CommandFailure.failure(
                         "the server is too old to report field types; update it, or export its folder with --data");
@@ -235,7 +239,7 @@ public final class Exporter {
         }
         for (String name : collections) {
             String count = "SELECT " + UNDECLARED + "COUNT(*) AS n FROM " + reference(name)
-                    + (where.isBlank() ? "" : " WHERE " + where);
+                    + (where.isBlank() ? "" : " WHERE " + conditionFor(name));
             for (Value.Struct row : rows(count, Value.Struct.EMPTY)) {
                 total += row.get("n") instanceof Value.Int(long number) ? number : 0;
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import java.util.List;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Json;
@@ -57,6 +58,19 @@ class ExportTest {
         db.importFile(db.export("shelf", "shelf.ibid"), ImportOptions.into("copy"));
         assertThat(db.run("UPDATE copy APPLY stock INCREMENT BY 1 RETURNING stock, type(raw) AS raw"))
                 .containsExactly((Value.Struct) Json.parse("{\"stock\":11,\"raw\":\"binary\"}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"f.json", "f.ibid"})
+    void a_condition_sees_a_declared_list_as_an_array(String name, @TempDir Path folder) {
+        db.run("ALTER SYSTEM SET schema = 'COLLECTION jobs (_id INTEGER, tags LIST, site (tags LIST))'");
+        db.run("INSERT INTO jobs DOCUMENTS ({'_id': 1, 'tags': ['attic'], 'site': {'tags': ['barn']}}), ({'_id': 2, 'tags': ['cellar']})");
+        Path file = folder.resolve(name);
+
+        for (String where : List.of("array_contains(tags, 'attic')", "jobs.site.tags[0] = 'barn' -- why")) {
+            db.exporter("jobs", where).write(file, ExportFormat.of(file, false), true);
+            assertThat(file).content().contains("attic").doesNotContain("cellar");
+        }
     }
 
     @Test

@@ -98,7 +98,11 @@ final class TestDatabase implements AutoCloseable {
     }
 
     Exporter exporter(@Nullable String collection) {
-        return new Exporter(client, collection, "", feedback());
+        return exporter(collection, "");
+    }
+
+    Exporter exporter(@Nullable String collection, String where) {
+        return new Exporter(client, collection, where, feedback());
     }
 
     Path export(@Nullable String collection, String name) {
