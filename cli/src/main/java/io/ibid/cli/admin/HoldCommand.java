@@ -127,6 +127,7 @@ public final class HoldCommand extends ResourceCommand {
             }
         }
         Fields fields = new Fields(hold);
+        fields.texts("upstream").forEach(address -> items.add("the link to the upstream " + address));
         fields.texts("keys").forEach(name -> items.add("the API key " + name));
         if (hold.get("logins").equals(Value.of("all"))) {
             items.add("every login, also one whose revocation the restore has lost");

@@ -228,6 +228,24 @@ class CellTest {
     }
 
     @Test
+    void a_restored_cell_dials_its_centre_only_after_the_release() throws IOException {
+        CellPeer centre = rig.centre();
+        CellPeer cell = rig.cell("north");
+        backUp(cell);
+        cell.close();
+        restore("north");
+        centre.run("INSERT INTO menu DOCUMENTS ({'_id': 'tea'})");
+
+        cell = rig.cell("north");
+        assertThat(ibid("hold", "show", "--url", cell.url(), "--api-key", CellRig.KEY))
+                .contains("the link to the upstream " + ServerAddress.parse(centre.url()));
+        assertThat(cell.select("system:upstream")).isEmpty();
+
+        release(cell);
+        cell.awaitCount("menu", 1);
+    }
+
+    @Test
     @Tag("long")
     void a_moved_till_loses_nothing() throws IOException {
         CellPeer centre = rig.centre();

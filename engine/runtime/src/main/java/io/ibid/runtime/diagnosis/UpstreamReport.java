@@ -42,6 +42,11 @@ public final class UpstreamReport implements SystemCollection {
         database.setScopeRule(own::update);
     }
 
+    /** Any thread. */
+    public boolean isRegional() {
+        return isRegional;
+    }
+
     @Override
     public String name() {
         return "upstream";

@@ -1,5 +1,6 @@
 package io.ibid.cluster.archive;
 
+import java.util.stream.Stream;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.image.CopyHold;
 import io.ibid.core.store.image.LocalStateTable;
@@ -22,9 +23,10 @@ final class WriteEffect {
     /** These namespaces only record what the archive and the backups have done. */
     private static final List<String> BOOKKEEPING = List.of(NAMESPACE, "backups");
 
-    /** A server writes this entry by itself, also into a database that it has just created. */
-    private static final byte[] FIRST_START_MARK = LocalStateTable.put(CopyHold.NAMESPACE, CopyHold.ENABLED, Value.TRUE)
-            .key();
+    /** A server writes these entries by itself, at its first start in a new, copied or restored folder. */
+    private static final List<byte[]> FIRST_START_MARKS = Stream.of(CopyHold.ENABLED, CopyHold.UPSTREAM_SINCE_MS)
+            .map(name -> LocalStateTable.put(CopyHold.NAMESPACE, name, Value.TRUE).key())
+            .toList();
 
     private static final List<byte[]> CHANGED_TABLES =
             List.of(Keys.attachments(Keys.BLOB_HEAD), Keys.meta(Keys.INDEXES), FeedKeys.prefix(FeedKeys.DEFINITION));
@@ -59,7 +61,7 @@ final class WriteEffect {
 
     private static boolean isChangedBy(byte[] key) {
         if (key.length > 0 && key[0] == Keys.LOCAL_STATE) {
-            return !Arrays.equals(key, FIRST_START_MARK)
+            return FIRST_START_MARKS.stream().noneMatch(mark -> Arrays.equals(key, mark))
                     && BOOKKEEPING.stream().noneMatch(namespace -> LocalStateTable.isIn(namespace, key));
         }
         for (byte[] table : CHANGED_TABLES) {

@@ -38,6 +38,7 @@ public final class RestoreHoldHandler {
             AuditLog audit) {
         this.holds = databases.attach(database -> {
             RestoreHold hold = new RestoreHold(database.open());
+            hold.holdUpstream();
             hold.findings().forEach(finding -> LOG.warn("{} {}", finding.message(), finding.ownRemedy()));
             try {
                 hold.holdCopies();
@@ -81,6 +82,7 @@ public final class RestoreHoldHandler {
                         .put("keys", texts(heldKeys))
                         .put("feeds", new Value.Array(heldFeeds))
                         .put("connectors", new Value.Array(heldConnectors))
+                        .put("upstream", texts(database.open().sync().heldUpstream().stream()))
                         .build());
     }
 

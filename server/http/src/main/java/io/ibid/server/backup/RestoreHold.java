@@ -14,14 +14,13 @@ import io.ibid.runtime.diagnosis.Finding;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a restored database harmless until its operator releases it. The hold of <em>access</em> refuses the logins and
  * the restored API keys, since the restore may have lost their revocations. The hold of <em>destinations</em> keeps
- * feeds and connectors from connecting, since the original server may still use them.
+ * feeds, connectors and the link to an upstream from connecting, since the original server may still use them.
  *
  * <p>The hold is in the local state, so it outlasts a restart and a failover. Only a restore or the opening of a copied
  * folder begins one, so no session or request is in flight at its start, and an instance that has seen no hold never
@@ -66,8 +65,14 @@ public final class RestoreHold {
         restored.replaceLocalState(ACCESS, entries);
     }
 
-    public static void holdDestinations(Checkpoint restored, Instant now) {
-        restored.replaceLocalState(DESTINATIONS, Map.of(SINCE, Value.of(now.toString())));
+    /** @param hasFeeds without feeds or connectors, the hold applies only if the server starts with an upstream */
+    public static void holdDestinations(Checkpoint restored, Instant now, boolean hasFeeds) {
+        SortedMap<String, Value> entries = restored.localState(DESTINATIONS);
+        entries.put(CopyHold.UPSTREAM_SINCE_MS, Value.of(now.toEpochMilli()));
+        if (hasFeeds) {
+            entries.put(SINCE, Value.of(now.toString()));
+        }
+        restored.replaceLocalState(DESTINATIONS, entries);
     }
 
     /** Makes every later copy of a server's folder hold its feeds and connectors. */
@@ -95,11 +100,25 @@ public final class RestoreHold {
             return time;
         }
         Value copiedAt = state.get(DESTINATIONS, CopyHold.SINCE_MS);
+        if (copiedAt == null && isRegional()) {
+            copiedAt = state.get(DESTINATIONS, CopyHold.UPSTREAM_SINCE_MS);
+        }
         if (namespace.equals(DESTINATIONS) && copiedAt instanceof Value.Int(long ms)) {
             return Instant.ofEpochMilli(ms).toString();
         }
         isReleased = copiedAt == null && state.get(ACCESS, SINCE) == null && state.get(DESTINATIONS, SINCE) == null;
         return null;
+    }
+
+    private boolean isRegional() {
+        return database.sync().upstream().isRegional();
+    }
+
+    /** Keeps a regional server from dialling while its destinations are held. Call it before sync starts to dial. */
+    public void holdUpstream() {
+        if (isRegional()) {
+            database.sync().holdUpstream(destinationsHeldSince() != null);
+        }
     }
 
     /** A peer that is no server has issued no login that a restore could revive. */
@@ -145,7 +164,8 @@ public final class RestoreHold {
 
     /** Returns when the release is durable. */
     public void releaseDestinations() {
-        state.update(new LocalState.Update().remove(DESTINATIONS, SINCE).remove(DESTINATIONS, CopyHold.SINCE_MS));
+        state.update(new LocalState.Update().remove(DESTINATIONS, SINCE).remove(DESTINATIONS, CopyHold.SINCE_MS).remove(DESTINATIONS, CopyHold.UPSTREAM_SINCE_MS));
+        holdUpstream();
     }
 
     public List<Finding> findings() {
@@ -163,7 +183,7 @@ public final class RestoreHold {
         if (destinations != null) {
             findings.add(finding(
                     Cause.DESTINATIONS_HELD,
-                    "its feeds and connectors since its restore or copy at " + destinations + ".",
+                    (isRegional() ? "its link to the upstream, " : "") + "its feeds and connectors since its restore or copy at " + destinations + ".",
                     "If this server replaces the original one, run "));
         }
         return findings;

@@ -10,13 +10,11 @@ import java.util.List;
 public final class RestoredFeeds {
     private RestoredFeeds() {}
 
-    /** Begins the hold if there are any, and returns a note for each of them. */
+    /** Begins the hold, and returns a note for each feed and connector. */
     public static List<String> hold(String databaseId, Checkpoint store, Instant now) {
         List<String> notes =
                 store.feeds().stream().map(feed -> note(databaseId, feed)).toList();
-        if (!notes.isEmpty()) {
-            RestoreHold.holdDestinations(store, now);
-        }
+        RestoreHold.holdDestinations(store, now, /* hasFeeds= */ !notes.isEmpty());
         return notes;
     }
 

@@ -2083,6 +2083,7 @@ components:
           type: array
           items: {type: object, properties: {name: {type: string}, destination: {type: object, additionalProperties: true}}}
         connectors: *heldDestinations
+        upstream: {type: array, items: {type: string}, description: The addresses that a held regional server does not dial.}
     Verdict:
       type: object
       required: [isAllowed, reason]

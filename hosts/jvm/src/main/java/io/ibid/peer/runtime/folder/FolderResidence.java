@@ -1,5 +1,7 @@
 package io.ibid.peer.runtime.folder;
 
+import java.util.stream.Collectors;
+import java.util.List;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -27,7 +29,7 @@ import org.slf4j.Logger;
  * a restored backup, even one that was restored over the existing files. A folder that is renamed or moved within its
  * file system keeps its identity. Where the creation time is unavailable, the inode number is used instead, although
  * not every file system keeps that across restarts. The mark also has a fingerprint of the machine, for disks that are
- * cloned block by block.
+ * cloned block by block. Such a clone may keep the machine's id, so the name of a server's file lists its network cards.
  *
  * <p>On Windows, copying tools can keep the creation time, and Java reports no inode number. There the file gets a
  * second hard link, which a copy turns into a file of its own.
@@ -38,6 +40,9 @@ final class FolderResidence implements Residence {
     private static final String PREFIX = "place-";
     private static final String LINK_SUFFIX = ".link";
 
+    private static final String CARD_SEPARATOR = "_";
+    private static final int CARDS_MAX = 4;
+
     /** Stands in for the inode number of a file that still has its second hard link. */
     private static final String LINKED = "linked";
 
@@ -46,6 +51,7 @@ final class FolderResidence implements Residence {
 
     private final Path directory;
     private final String machine;
+    private final List<String> cards;
 
     /** @param directory an existing directory, in which the files are created */
     FolderResidence(Path directory) {
@@ -54,8 +60,19 @@ final class FolderResidence implements Residence {
 
     /** @param machine the fingerprint of the machine; empty if it has none */
     FolderResidence(Path directory, String machine) {
+        this(directory, machine, List.of());
+    }
+
+    /** @param cards the fingerprints of the machine's network cards; empty if they are unknown */
+    FolderResidence(Path directory, String machine, List<String> cards) {
         this.directory = directory;
         this.machine = machine;
+        this.cards = cards;
+    }
+
+    static FolderResidence ofServer(Path directory) {
+        List<String> cards = MachineFingerprint.networkCards(Path.of(MachineFingerprint.INTERFACES));
+        return new FolderResidence(directory, MachineFingerprint.get(), cards);
     }
 
     @Override
@@ -65,7 +82,12 @@ final class FolderResidence implements Residence {
             return false;
         }
         FileIdentity now = identityOf(directory.resolve(parts[0]));
-        return now != null && now.isOf(parts[1], parts[2]);
+        return now != null && now.isOf(parts[1], parts[2]) && !namesOnlyOtherCards(parts[0]);
+    }
+
+    /** One card in common is enough, so that the others can be added or replaced. */
+    private boolean namesOnlyOtherCards(String name) {
+        return name.contains(CARD_SEPARATOR) && !cards.isEmpty() && cards.stream().noneMatch(name::contains);
     }
 
     /**
@@ -87,8 +109,9 @@ final class FolderResidence implements Residence {
 
     @Override
     public String mark() {
+        String suffix = cards.stream().limit(CARDS_MAX).map(card -> CARD_SEPARATOR + card).collect(Collectors.joining());
         for (long number = System.currentTimeMillis(); ; number++) {
-            String name = PREFIX + Long.toString(number, Character.MAX_RADIX);
+            String name = PREFIX + Long.toString(number, Character.MAX_RADIX) + suffix;
             Path file = directory.resolve(name);
             if (!Files.exists(file)) {
                 try {

@@ -1,5 +1,9 @@
 package io.ibid.peer.runtime.folder;
 
+import java.util.Collections;
+import java.util.ArrayList;
+import java.nio.file.DirectoryStream;
+import java.nio.file.DirectoryIteratorException;
 import io.ibid.core.env.Logs;
 import io.ibid.core.platform.AboveApi26;
 import io.ibid.core.platform.Hex;
@@ -20,6 +24,9 @@ import java.util.regex.Pattern;
 
 /** Distinguishes this machine from one with a clone of its disk. Thread-safe. */
 final class MachineFingerprint {
+    static final String INTERFACES = "/sys/class/net";
+
+    private static final String PERMANENT_ADDRESS = "0";
     private static final long COMMAND_TIMEOUT_S = 2;
 
     /** Empty until an id has been found. */
@@ -31,10 +38,38 @@ final class MachineFingerprint {
     static String get() {
         String id = known.isEmpty() ? readId() : "";
         if (!id.isEmpty()) {
-            byte[] hash = Sha256.digest().digest(("ibid machine " + id).getBytes(StandardCharsets.UTF_8));
-            known = Hex.format(Arrays.copyOf(hash, 8));
+            known = hash(id);
         }
         return known;
+    }
+
+    private static String hash(String id) {
+        byte[] hash = Sha256.digest().digest(("ibid machine " + id).getBytes(StandardCharsets.UTF_8));
+        return Hex.format(Arrays.copyOf(hash, 8));
+    }
+
+    /**
+     * Returns sorted hashes of the permanent addresses of the built-in network cards, which a clone of a virtual machine
+     * cannot share with its original. A container has only virtual interfaces, whose addresses change at each start.
+     *
+     * @param interfaces {@link #INTERFACES}, which only Linux has
+     */
+    static List<String> networkCards(Path interfaces) {
+        List<String> cards = new ArrayList<>();
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(interfaces)) {
+            for (Path each : all) {
+                Path device = each.resolve("device");
+                boolean isBuiltIn = Files.exists(device) && !device.toRealPath().toString().contains("/usb");
+                if (isBuiltIn && Files.readString(each.resolve("addr_assign_type")).strip().equals(PERMANENT_ADDRESS)) {
+                    cards.add(hash(Files.readString(each.resolve("address")).strip()));
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            Logs.of(MachineFingerprint.class).debug("The network cards are unknown: {}", e.toString());
+            return List.of();
+        }
+        Collections.sort(cards);
+        return cards;
     }
 
     private static String readId() {

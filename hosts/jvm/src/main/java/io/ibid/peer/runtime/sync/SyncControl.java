@@ -88,6 +88,7 @@ public final class SyncControl implements SyncState {
     private final Map<String, Transport.Listener> listeners = new LinkedHashMap<>();
 
     private List<String> configured = List.of();
+    private boolean isUpstreamHeld;
     private volatile Phase phase = Phase.STOPPED;
 
     /** @param onStart runs after each call of {@link #start} that succeeds */
@@ -200,6 +201,17 @@ public final class SyncControl implements SyncState {
     public void actAsRegionalServer() {
         onLoop(database.sync()::actAsRegionalServer);
         onLoop(upstream::onRegional);
+    }
+
+    /** Keeps a regional server from dialling its upstream, or lets it dial again. */
+    public synchronized void holdUpstream(boolean isHeld) {
+        isUpstreamHeld = isHeld && upstream.isRegional();
+        redial();
+    }
+
+    /** Returns the addresses that {@link #holdUpstream} keeps this server from dialling. */
+    public synchronized List<String> heldUpstream() {
+        return isUpstreamHeld ? configured : List.of();
     }
 
     public UpstreamReport upstream() {
@@ -380,7 +392,7 @@ public final class SyncControl implements SyncState {
     }
 
     private List<String> addressesToDial() {
-        return phase == Phase.ACTIVE
+        return phase == Phase.ACTIVE && !isUpstreamHeld
                 ? Stream.concat(configured.stream(), transport.customAddresses().stream())
                         .toList()
                 : List.of();

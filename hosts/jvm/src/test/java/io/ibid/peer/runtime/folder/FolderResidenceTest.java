@@ -92,6 +92,35 @@ class FolderResidenceTest {
     }
 
     @Test
+    void a_clone_with_the_same_machine_id_is_detected_by_its_network_cards() throws IOException {
+        String mark = new FolderResidence(folder(), "one", List.of("card1", "card2")).mark();
+        assertThat(new FolderResidence(folder(), "one", List.of("card3")).isAt(mark)).isFalse();
+        assertThat(new FolderResidence(folder(), "one", List.of("card3", "card2")).isAt(mark)).isTrue();
+        assertThat(new FolderResidence(folder(), "one").isAt(mark)).isTrue();
+    }
+
+    @Test
+    void a_mark_without_network_cards_fits_any() throws IOException {
+        String mark = new FolderResidence(folder(), "one").mark();
+        assertThat(new FolderResidence(folder(), "one", List.of("card1")).isAt(mark)).isTrue();
+    }
+
+    @Test
+    void only_a_card_with_a_device_and_a_permanent_address_counts() throws IOException {
+        Path interfaces = temporary.resolve("net");
+        for (String name : List.of("eth0", "veth", "random")) {
+            Path each = Files.createDirectories(interfaces.resolve(name));
+            Files.writeString(each.resolve("address"), name);
+            Files.writeString(each.resolve("addr_assign_type"), name.equals("random") ? "1\n" : "0\n");
+            if (!name.equals("veth")) {
+                Files.createDirectory(each.resolve("device"));
+            }
+        }
+        assertThat(MachineFingerprint.networkCards(interfaces)).hasSize(1);
+        assertThat(MachineFingerprint.networkCards(temporary.resolve("absent"))).isEmpty();
+    }
+
+    @Test
     void a_disk_in_another_machine_is_detected_if_both_machines_have_an_id() throws IOException {
         String mark = new FolderResidence(folder(), "one").mark();
         assertThat(new FolderResidence(folder(), "one").isAt(mark)).isTrue();

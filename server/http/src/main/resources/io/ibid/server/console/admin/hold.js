@@ -23,9 +23,10 @@ const COLUMNS = [
   { title: 'Destination', class: 'mono', cell: ([, , destination]) => destination?.origin ?? stringify(destination) },
 ];
 
-const heldItems = ({ feeds, connectors, keys, logins, memberships }) => [
+const heldItems = ({ feeds, connectors, upstream, keys, logins, memberships }) => [
   ...feeds.map(({ name, destination }) => ['Change feed', name, destination]),
   ...connectors.map(({ name, destination }) => ['Connector', name, destination]),
+  ...upstream.map((address) => ['Upstream', address]),
   ...keys.map((name) => ['API key', name]),
   ...(LOGINS[logins] ? [['Logins', LOGINS[logins]]] : []),
   ...memberships.map((collection) => ['Memberships', `Those in the collection ${collection}`]),
