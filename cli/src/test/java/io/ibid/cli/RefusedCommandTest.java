@@ -57,6 +57,20 @@ final class RefusedCommandTest {
     }
 
     @Test
+    void the_table_omits_the_keys_of_devices() {
+        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(root.resolve("server/demo"), "demo"));
+                OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(root.resolve("device/demo"), "demo"));
+                Server server = Server.start(database, new ServerOptions("127.0.0.1", 0).operatorKey(API_KEY))) {
+            refuse(database, device, "ann", "tea");
+
+            assertThat(ibid(server, "refused", "list", "--format", "table"))
+                    .contains("tea")
+                    .doesNotContain("delivered_by");
+            assertThat(ibid(server, "refused", "list", "--format", "json")).contains("delivered_by");
+        }
+    }
+
+    @Test
     void status_shows_the_work_that_a_device_has_reported() {
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(root.resolve("server/demo"), "demo"));
                 Server server = Server.start(database, new ServerOptions("127.0.0.1", 0).operatorKey(API_KEY))) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
         name = "refused",
         description = {
             "List the changes that a server has refused for lack of a permission, and accept or dismiss them.",
-            "The list shows each document as it is stored, and as accepting would leave it. It needs a key of the role admin."
+            "The table shows the fields that accepting would change, and JSON whole rows. It needs a key of the role admin."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
         })
 public final class RefusedCommand extends ResourceCommand {
     private static final String PATH = "refused";
-    private static final List<String> COLUMNS = List.of("_id", "user_id", "collection", "stored", "accepted");
+    private static final List<String> COLUMNS =
+            List.of("_id", "user_id", "collection", "document_id", "stored", "accepted");
 
     /** The command's actions. */
     enum Action {
@@ -93,11 +94,36 @@ public final class RefusedCommand extends ResourceCommand {
 
     private void list(ApiClient api) {
         Value.Struct page = page(api);
-        printList(page.get("refused"), COLUMNS);
+        List<Value> rows = isJson()
+                ? rowsOf(page)
+                : rowsOf(page).stream().map(row -> brief((Value.Struct) row)).toList();
+        printList(new Value.Array(rows), COLUMNS);
         if (page.get("total") instanceof Value.Int(long total)
                 && total > rowsOf(page).size()) {
             err().println("These are the oldest of " + total + " rows. SELECT * FROM system:refused reads all.");
         }
+    }
+
+    /** Returns the columns of the table, with only those fields of the document that accepting would change. */
+    private static Value brief(Value.Struct row) {
+        Value.Struct.Builder brief = Value.Struct.builder();
+        COLUMNS.forEach(column -> brief.put(column, row.get(column)));
+        if (row.get("stored") instanceof Value.Struct stored && row.get("accepted") instanceof Value.Struct accepted) {
+            return brief.build()
+                    .with("stored", differing(stored, accepted))
+                    .with("accepted", differing(accepted, stored));
+        }
+        return brief.build();
+    }
+
+    private static Value.Struct differing(Value.Struct document, Value.Struct other) {
+        Value.Struct.Builder fields = Value.Struct.builder();
+        for (int i = 0; i < document.size(); i++) {
+            if (!document.value(i).equals(other.get(document.name(i)))) {
+                fields.put(document.name(i), document.value(i));
+            }
+        }
+        return fields.build();
     }
 
     private Value.Struct page(ApiClient api) {

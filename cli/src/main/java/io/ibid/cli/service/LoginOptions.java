@@ -103,8 +103,9 @@ final class LoginOptions {
 
     @Option(
             names = "--auth-plain-http",
-            description = "Allow http for a webhook or an --oidc-discovery on another host. Whoever controls that network"
-                    + " can forge logins.")
+            description =
+                    "Allow http for a webhook or an --oidc-discovery on another host. Whoever controls that network"
+                            + " can forge logins.")
     private boolean allowsPlainHttp;
 
     @Option(
@@ -143,7 +144,10 @@ final class LoginOptions {
         } catch (IbidException e) {
             throw CommandFailure.usage(String.valueOf(e.getMessage()));
         }
-        server.developmentToken(devToken).providers(providers).providerTimeout(timeout()).allowsPlainProviders(allowsPlainHttp);
+        server.developmentToken(devToken)
+                .providers(providers)
+                .providerTimeout(timeout())
+                .allowsPlainProviders(allowsPlainHttp);
     }
 
     private List<WebhookProvider> webhookProviders(String mainDatabaseId) {

@@ -261,7 +261,11 @@ final class Features {
                 : new IdentityProviders(
                         options.providers(), options.developmentToken(), !TlsChoice.isExposed(options.host()));
         PerDatabase<DatabaseProviders> providers = databases.attach(database -> new DatabaseProviders(
-                database, ofServer, database.id().equals(databases.mainId()), options.providerTimeout(), options.allowsPlainProviders()));
+                database,
+                ofServer,
+                database.id().equals(databases.mainId()),
+                options.providerTimeout(),
+                options.allowsPlainProviders()));
 
         PerDatabase<DeviceCredentials> credentials = databases.attach(database ->
                 new DeviceCredentials(database.open(), providers.of(database).current(), options.clock()));

@@ -1,11 +1,11 @@
 package io.ibid.transfer;
 
-import java.util.stream.Stream;
-import java.util.regex.Pattern;
 import io.ibid.core.list.StoredList;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.core.value.Value;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the lists of a stored document as arrays. Unlike a statement under the schema, it hides no other value. */
@@ -26,7 +26,8 @@ final class DeclaredLists {
     static String condition(String collection, String where, @Nullable FieldShape definition) {
         boolean namesList = definition != null && listNames(definition).anyMatch(name -> hasWord(where, name));
         return namesList
-                ? "_id IN (SELECT /*+ {\"#undeclared\": false} */ _id FROM " + collection + " WHERE (\n" + where + "\n))"
+                ? "_id IN (SELECT /*+ {\"#undeclared\": false} */ _id FROM " + collection + " WHERE (\n" + where
+                        + "\n))"
                 : where;
     }
 
@@ -36,11 +37,16 @@ final class DeclaredLists {
     }
 
     private static boolean hasList(@Nullable FieldShape shape) {
-        return shape != null && (shape.kind() == ShapeKind.LIST || hasList(shape.element()) || listNames(shape).findAny().isPresent());
+        return shape != null
+                && (shape.kind() == ShapeKind.LIST
+                        || hasList(shape.element())
+                        || listNames(shape).findAny().isPresent());
     }
 
     private static boolean hasWord(String text, String word) {
-        return Pattern.compile("(?<!\\w)" + Pattern.quote(word) + "(?!\\w)").matcher(text).find();
+        return Pattern.compile("(?<!\\w)" + Pattern.quote(word) + "(?!\\w)")
+                .matcher(text)
+                .find();
     }
 
     private static Value convert(Value stored, @Nullable FieldShape shape) {

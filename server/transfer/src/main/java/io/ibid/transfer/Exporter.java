@@ -125,8 +125,8 @@ public final class Exporter {
                                 warnings);
                     default -> new JsonDocumentWriter(out, format == ExportFormat.JSON);
                 };
-                DocumentQuery query =
-                        new DocumentQuery(client, reference(collection), conditionFor(collection), feedback.cancellation())) {
+                DocumentQuery query = new DocumentQuery(
+                        client, reference(collection), conditionFor(collection), feedback.cancellation())) {
             if (!query.hasTypes()) {
                 warnings.add(
                         "the server is too old to report field types; counters, binary values and attachments are written as plain values");
@@ -191,7 +191,8 @@ public final class Exporter {
                 new HashSet<>(); // for each collection, because one can be imported without the others
         String from = reference(name);
         boolean hasMergeStates = DocumentQuery.knowsMergeStates(client, from);
-        try (DocumentQuery query = new DocumentQuery(client, from, conditionFor(name), feedback.cancellation(), hasMergeStates)) {
+        try (DocumentQuery query =
+                new DocumentQuery(client, from, conditionFor(name), feedback.cancellation(), hasMergeStates)) {
             if (!query.hasTypes()) {
                 throw CommandFailure.failure(
                         "the server is too old to report field types; update it, or export its folder with --data");

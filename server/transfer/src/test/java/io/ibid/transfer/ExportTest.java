@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import java.util.List;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Json;
@@ -17,6 +16,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,7 +64,8 @@ class ExportTest {
     @ValueSource(strings = {"f.json", "f.ibid"})
     void a_condition_sees_a_declared_list_as_an_array(String name, @TempDir Path folder) {
         db.run("ALTER SYSTEM SET schema = 'COLLECTION jobs (_id INTEGER, tags LIST, site (tags LIST))'");
-        db.run("INSERT INTO jobs DOCUMENTS ({'_id': 1, 'tags': ['attic'], 'site': {'tags': ['barn']}}), ({'_id': 2, 'tags': ['cellar']})");
+        db.run(
+                "INSERT INTO jobs DOCUMENTS ({'_id': 1, 'tags': ['attic'], 'site': {'tags': ['barn']}}), ({'_id': 2, 'tags': ['cellar']})");
         Path file = folder.resolve(name);
 
         for (String where : List.of("array_contains(tags, 'attic')", "jobs.site.tags[0] = 'barn' -- why")) {

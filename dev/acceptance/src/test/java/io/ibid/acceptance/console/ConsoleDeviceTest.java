@@ -205,7 +205,8 @@ class ConsoleDeviceTest {
     void refused_work_is_shown_and_accepted(ConsoleBrowser browser) {
         browser.open(server, "/admin/refused");
         browser.awaitText("No document");
-        assertThat(browser.find("tbody").getText()).contains(HOSTILE, "notes");
+        assertThat(browser.find("tbody").getText()).contains(HOSTILE, "notes").doesNotContain("\"_id\"");
+        browser.screenshot("refused-work");
         browser.assertAccessible();
         int rows = browser.findAll("tbody tr").size();
         browser.find("tbody button").click();

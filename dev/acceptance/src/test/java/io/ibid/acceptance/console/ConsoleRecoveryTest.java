@@ -52,6 +52,7 @@ class ConsoleRecoveryTest {
 
             browser.press("Admin");
             browser.press("Undo");
+            browser.press("Find commits"); // while the page's own search runs
             browser.awaitText("The archive begins at");
             browser.assertAccessible();
             browser.screenshot("undo-commits");
@@ -68,6 +69,11 @@ class ConsoleRecoveryTest {
             browser.screenshot("undo-narrow");
             assertThat(data.rows("SELECT dish, COUNT(*) AS n FROM orders GROUP BY dish ORDER BY dish"))
                     .isEqualTo("[{'dish':'soup','n':11},{'dish':'tea','n':1}]");
+
+            browser.resize(1280, 800);
+            browser.open(site, "/admin/audit");
+            browser.awaitText("complete true");
+            assertThat(browser.text()).doesNotContain("[object");
             browser.leavePage();
         }
     }

@@ -100,6 +100,19 @@ class ConsoleSchemaTest {
     }
 
     @Test
+    void the_filter_sees_a_list_as_an_array() {
+        site.execute("""
+                INSERT INTO jobs DOCUMENTS ({'_id': 'listed', 'status': 'open', 'tags': ['attic']}),
+                  ({'_id': 'skipped', 'status': 'open', 'tags': ['cellar']})""");
+
+        browser.open(site, "/data/jobs?sort=tags&filter=" + DataView.encode("array_contains(tags, 'attic')"));
+
+        browser.awaitText("listed");
+        assertThat(browser.text()).doesNotContain("skipped");
+        assertThat(browser.find("th[aria-sort]").getText()).contains("_id");
+    }
+
+    @Test
     void a_document_that_does_not_fit_the_schema_can_be_repaired() {
         site.execute(UNDECLARED
                 + "INSERT INTO jobs DOCUMENTS ({'_id': 4, 'stauts': 'open', 'price': {'a': 1}, 'tags': ['x']})");

@@ -44,6 +44,9 @@ final class Sentences {
         if (time.toDays() >= 2) {
             return time.toDays() + " days";
         }
-        return time.toHours() >= 2 ? time.toHours() + " hours" : time.toMinutes() + " minutes";
+        if (time.toHours() >= 2) {
+            return time.toHours() + " hours";
+        }
+        return time.toMinutes() == 1 ? "1 minute" : time.toMinutes() + " minutes";
     }
 }

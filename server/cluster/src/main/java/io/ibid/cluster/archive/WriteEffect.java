@@ -1,6 +1,5 @@
 package io.ibid.cluster.archive;
 
-import java.util.stream.Stream;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.image.CopyHold;
 import io.ibid.core.store.image.LocalStateTable;
@@ -10,6 +9,7 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What the operations of a write do to a store's {@link Position}. A write is a <em>change</em> if a user would miss it:
@@ -25,7 +25,8 @@ final class WriteEffect {
 
     /** A server writes these entries by itself, at its first start in a new, copied or restored folder. */
     private static final List<byte[]> FIRST_START_MARKS = Stream.of(CopyHold.ENABLED, CopyHold.UPSTREAM_SINCE_MS)
-            .map(name -> LocalStateTable.put(CopyHold.NAMESPACE, name, Value.TRUE).key())
+            .map(name ->
+                    LocalStateTable.put(CopyHold.NAMESPACE, name, Value.TRUE).key())
             .toList();
 
     private static final List<byte[]> CHANGED_TABLES =

@@ -49,7 +49,12 @@ public final class DatabaseProviders {
      *
      * @param timeout the timeout of each request to a provider
      */
-    public DatabaseProviders(HostedDatabase database, IdentityProviders ofServer, boolean isMain, Duration timeout, boolean allowsPlainHttp) {
+    public DatabaseProviders(
+            HostedDatabase database,
+            IdentityProviders ofServer,
+            boolean isMain,
+            Duration timeout,
+            boolean allowsPlainHttp) {
         this.databaseId = database.id();
         this.configuration = database.configuration();
         this.ofServer = ofServer;

@@ -1,7 +1,7 @@
 package io.ibid.server.auth;
 
-import io.ibid.core.error.IbidException;
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 
 /**

@@ -164,7 +164,10 @@ public final class RestoreHold {
 
     /** Returns when the release is durable. */
     public void releaseDestinations() {
-        state.update(new LocalState.Update().remove(DESTINATIONS, SINCE).remove(DESTINATIONS, CopyHold.SINCE_MS).remove(DESTINATIONS, CopyHold.UPSTREAM_SINCE_MS));
+        state.update(new LocalState.Update()
+                .remove(DESTINATIONS, SINCE)
+                .remove(DESTINATIONS, CopyHold.SINCE_MS)
+                .remove(DESTINATIONS, CopyHold.UPSTREAM_SINCE_MS));
         holdUpstream();
     }
 
@@ -183,7 +186,8 @@ public final class RestoreHold {
         if (destinations != null) {
             findings.add(finding(
                     Cause.DESTINATIONS_HELD,
-                    (isRegional() ? "its link to the upstream, " : "") + "its feeds and connectors since its restore or copy at " + destinations + ".",
+                    (isRegional() ? "its link to the upstream, " : "")
+                            + "its feeds and connectors since its restore or copy at " + destinations + ".",
                     "If this server replaces the original one, run "));
         }
         return findings;

@@ -100,7 +100,9 @@ public final class DatabaseDirectory implements AutoCloseable {
             if (encryptionKey != null) {
                 releases.push(new DataKeyWatch(path, DataKeyFile.wrapped(path, encryptionKey))::close);
             }
-            FolderResidence residence = options.server() ? FolderResidence.ofServer(path.resolve(AUTH)) : new FolderResidence(path.resolve(AUTH));
+            FolderResidence residence = options.server()
+                    ? FolderResidence.ofServer(path.resolve(AUTH))
+                    : new FolderResidence(path.resolve(AUTH));
             ReplicaFolder.Marker replica = ReplicaFolder.marker(path);
             boolean isReplicated = leadership != null || replica != null;
             Residence place = isReplicated ? Residence.CLUSTER : inMemory ? Residence.UNKNOWN : residence;

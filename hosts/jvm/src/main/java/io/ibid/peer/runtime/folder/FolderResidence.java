@@ -1,7 +1,5 @@
 package io.ibid.peer.runtime.folder;
 
-import java.util.stream.Collectors;
-import java.util.List;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -18,6 +16,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -87,7 +87,9 @@ final class FolderResidence implements Residence {
 
     /** One card in common is enough, so that the others can be added or replaced. */
     private boolean namesOnlyOtherCards(String name) {
-        return name.contains(CARD_SEPARATOR) && !cards.isEmpty() && cards.stream().noneMatch(name::contains);
+        return name.contains(CARD_SEPARATOR)
+                && !cards.isEmpty()
+                && cards.stream().noneMatch(name::contains);
     }
 
     /**
@@ -109,7 +111,10 @@ final class FolderResidence implements Residence {
 
     @Override
     public String mark() {
-        String suffix = cards.stream().limit(CARDS_MAX).map(card -> CARD_SEPARATOR + card).collect(Collectors.joining());
+        String suffix = cards.stream()
+                .limit(CARDS_MAX)
+                .map(card -> CARD_SEPARATOR + card)
+                .collect(Collectors.joining());
         for (long number = System.currentTimeMillis(); ; number++) {
             String name = PREFIX + Long.toString(number, Character.MAX_RADIX) + suffix;
             Path file = directory.resolve(name);

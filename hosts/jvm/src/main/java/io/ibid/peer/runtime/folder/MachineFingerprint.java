@@ -1,9 +1,5 @@
 package io.ibid.peer.runtime.folder;
 
-import java.util.Collections;
-import java.util.ArrayList;
-import java.nio.file.DirectoryStream;
-import java.nio.file.DirectoryIteratorException;
 import io.ibid.core.env.Logs;
 import io.ibid.core.platform.AboveApi26;
 import io.ibid.core.platform.Hex;
@@ -13,9 +9,13 @@ import io.ibid.peer.platform.Uninterruptibly;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -59,8 +59,12 @@ final class MachineFingerprint {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(interfaces)) {
             for (Path each : all) {
                 Path device = each.resolve("device");
-                boolean isBuiltIn = Files.exists(device) && !device.toRealPath().toString().contains("/usb");
-                if (isBuiltIn && Files.readString(each.resolve("addr_assign_type")).strip().equals(PERMANENT_ADDRESS)) {
+                boolean isBuiltIn =
+                        Files.exists(device) && !device.toRealPath().toString().contains("/usb");
+                if (isBuiltIn
+                        && Files.readString(each.resolve("addr_assign_type"))
+                                .strip()
+                                .equals(PERMANENT_ADDRESS)) {
                     cards.add(hash(Files.readString(each.resolve("address")).strip()));
                 }
             }

@@ -94,15 +94,18 @@ class FolderResidenceTest {
     @Test
     void a_clone_with_the_same_machine_id_is_detected_by_its_network_cards() throws IOException {
         String mark = new FolderResidence(folder(), "one", List.of("card1", "card2")).mark();
-        assertThat(new FolderResidence(folder(), "one", List.of("card3")).isAt(mark)).isFalse();
-        assertThat(new FolderResidence(folder(), "one", List.of("card3", "card2")).isAt(mark)).isTrue();
+        assertThat(new FolderResidence(folder(), "one", List.of("card3")).isAt(mark))
+                .isFalse();
+        assertThat(new FolderResidence(folder(), "one", List.of("card3", "card2")).isAt(mark))
+                .isTrue();
         assertThat(new FolderResidence(folder(), "one").isAt(mark)).isTrue();
     }
 
     @Test
     void a_mark_without_network_cards_fits_any() throws IOException {
         String mark = new FolderResidence(folder(), "one").mark();
-        assertThat(new FolderResidence(folder(), "one", List.of("card1")).isAt(mark)).isTrue();
+        assertThat(new FolderResidence(folder(), "one", List.of("card1")).isAt(mark))
+                .isTrue();
     }
 
     @Test

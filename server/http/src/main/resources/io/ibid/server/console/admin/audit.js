@@ -3,6 +3,7 @@ import { request } from '../api.js';
 import { formatTime } from '../format.js';
 import { useLoad } from '../hooks.js';
 import { html } from '../html.js';
+import { stringify } from '../json.js';
 import { href } from '../router.js';
 import { Badge, Button, Dialog, Empty, JsonTree, Notice, Page, Properties } from '../ui/index.js';
 import { ResourceTable } from './parts.js';
@@ -13,7 +14,12 @@ const TONES = { ok: 'success', failed: 'danger', refused: 'warning' };
 
 const Outcome = ({ entry }) => html`<${Badge} tone=${TONES[entry.outcome]} dot>${entry.outcome}<//>`;
 
-const summaryOf = (details) => details.error ?? details.statement ?? details.name ?? details.filter ?? details.id ?? Object.values(details).join(' ');
+function describe(fields) {
+  const parts = Object.entries(fields).map(([name, value]) => `${name} ${typeof value === 'string' ? value : stringify(value)}`);
+  return parts.join(', ');
+}
+
+const summaryOf = (details) => details.error ?? details.statement ?? details.name ?? details.filter ?? details.id ?? describe(details);
 
 /**
  * Loads the page of entries before the given id, newest first. It requests one extra entry, to learn whether an older

@@ -1,14 +1,21 @@
 import { request } from '../api.js';
+import { withLists } from '../data/lists.js';
 import { plural } from '../format.js';
 import { useLoad } from '../hooks.js';
 import { html } from '../html.js';
+import { fieldOf, isEqual } from '../json.js';
 import { Button, confirm, Empty, JsonValue, Page, toast } from '../ui/index.js';
 import { Age, RemoveButton, ResourceTable } from './parts.js';
 
 const PATH = 'api/v5/refused';
 const POLL_MS = 5000;
 
-const Version = ({ value, absent }) => (value === null ? html`<span class="muted">${absent}</span>` : html`<${JsonValue} value=${value} limit=${Infinity} />`);
+/** Shows the fields in which a document differs from its other version, with its lists as arrays. */
+function Version({ value, other, absent }) {
+  if (value === null) return html`<span class="muted">${absent}</span>`;
+  const differing = Object.entries(value).filter(([name, field]) => name !== '_id' && !isEqual(field, fieldOf(other ?? {}, name)));
+  return html`<${JsonValue} value=${withLists(Object.fromEntries(differing), null, () => false).document} limit=${Infinity} />`;
+}
 
 function Actions({ row, onDecided }) {
   async function accept() {
@@ -41,17 +48,20 @@ export function RefusedWork() {
   const columns = [
     { title: 'Listed', class: 'muted nowrap', cell: ({ time }) => html`<${Age} time=${Number(time)} />` },
     { title: 'User', cell: (row) => row.user_id },
-    { title: 'Collection', class: 'mono', cell: ({ collection }) => collection },
-    { title: 'Stored', class: 'mono', cell: ({ stored }) => html`<${Version} value=${stored} absent="No document" />` },
-    { title: 'After accepting', class: 'mono', cell: ({ accepted }) => html`<${Version} value=${accepted} absent="Deleted" />` },
-    { title: 'Review', class: 'nowrap', cell: (row) => html`<${Actions} row=${row} onDecided=${list.reload} />` },
+    { title: 'Collection', class: 'mono nowrap', cell: ({ collection }) => collection },
+    { title: 'Document', class: 'mono', cell: (row) => html`<${JsonValue} value=${row.document_id} />` },
+    { title: 'Stored', class: 'mono', cell: ({ stored, accepted }) => html`<${Version} value=${stored} other=${accepted} absent="No document" />` },
+    { title: 'After accepting', class: 'mono', cell: ({ stored, accepted }) => html`<${Version} value=${accepted} other=${stored} absent="Deleted" />` },
+    { title: 'Review', class: 'actions', cell: (row) => html`<${Actions} row=${row} onDecided=${list.reload} />` },
   ];
   const rows = list.data?.refused;
   const more = rows && Number(list.data.total) > rows.length ? ` These are the oldest of ${plural(list.data.total, 'change')}.` : '';
   const empty = html`<${Empty} icon="check" title="No refused work awaits a review" />`;
   return html`
-    <${Page} title="Refused work" description=${`The server keeps the changes that lack a permission for 30 days.${more}`}>
-      <${ResourceTable} label="Refused work" resource=${{ ...list, data: rows }} columns=${columns} rowKey=${({ _id }) => _id} empty=${empty} />
+    <${Page} wide title="Refused work" description=${`The server keeps the changes that lack a permission for 30 days. Unchanged fields are not shown.${more}`}>
+      <div class="admin-examples">
+        <${ResourceTable} label="Refused work" resource=${{ ...list, data: rows }} columns=${columns} rowKey=${({ _id }) => _id} empty=${empty} />
+      </div>
     <//>
   `;
 }

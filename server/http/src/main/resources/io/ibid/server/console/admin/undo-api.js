@@ -4,8 +4,25 @@ import { events, send } from '../api.js';
 /** How the server names the beginning of its archive, if a span begins earlier. */
 const EARLIEST_TIME = /the earliest time to which the archive can restore it is (\S+Z)/;
 
-/** Previews or applies an undo, and returns its report. The response is a stream, so that no proxy ends a long one. */
+/** A server runs one undo at a time, and needs a moment to notice that this page has abandoned a preview. */
+const BUSY = 'another undo of this database is running';
+const BUSY_PAUSE_MS = 1000;
+const BUSY_RETRIES = 30;
+
+/** Previews or applies an undo, and returns its report. */
 export async function runUndo(body, signal) {
+  for (let retries = 0; ; retries++) {
+    try {
+      return await attemptUndo(body, signal);
+    } catch (error) {
+      if (!error.message.startsWith(BUSY) || retries === BUSY_RETRIES) throw error;
+    }
+    await new Promise((resolve) => setTimeout(resolve, BUSY_PAUSE_MS));
+  }
+}
+
+/** The response is a stream, so that no proxy ends a long one. */
+async function attemptUndo(body, signal) {
   const response = await send('api/v5/undo', { body, signal, headers: { Accept: 'text/event-stream' } });
   for await (const { report, error } of events(response)) {
     if (error) throw new Error(error.description);

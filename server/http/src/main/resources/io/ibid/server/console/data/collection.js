@@ -10,16 +10,17 @@ import { Documents } from './documents.js';
 import { InsertDialog } from './editor.js';
 import { ExportDialog } from './export.js';
 import { ImportDialog } from './import.js';
-import { useOutline } from './schema.js';
+import { listNames, useOutline } from './schema.js';
 
 const FORMS = [
   { id: 'table', label: 'Table', icon: 'table' },
   { id: 'tree', label: 'Tree', icon: 'braces' },
 ];
 
-/** @returns {import('./statements.js').Selection} */
-function selectionOf(collection, { filter = '', conflicts, sort = '_id', order }) {
-  return { collection, filter: filter.trim(), onlyConflicts: conflicts === 'only', sort, isDescending: order === 'desc' };
+/** @returns {import('./statements.js').Selection} which never sorts by a list, because its stored form has no meaningful order */
+function selectionOf(collection, outline, { filter = '', conflicts, sort = '_id', order }) {
+  const lists = listNames(outline);
+  return { collection, filter: filter.trim(), onlyConflicts: conflicts === 'only', sort: lists.includes(sort) ? '_id' : sort, isDescending: order === 'desc', lists };
 }
 
 const select = (changes, { replace = false } = {}) => setParams({ ...changes, at: null, atValue: null }, { replace });
@@ -54,8 +55,8 @@ export function NoDocuments({ title, onOpen }) {
 }
 
 export function Collection({ collection, params, onOpen }) {
-  const selection = selectionOf(collection, params);
   const declared = useOutline(collection);
+  const selection = selectionOf(collection, declared.data, params);
   const typed = params.search ?? '';
   const open = (dialog) => onOpen(dialog, { ...selection, search: typed.trim() ? { text: typed } : null });
   const toolbar = html`

@@ -111,9 +111,11 @@ function GridRow({ row, names, marks, link, isOpen, stop, editor, onFocus, onEdi
 
 function ColumnHeader({ name, width, rows, selection, layout, tabindex, onSort }) {
   const order = name === selection.sort ? (selection.isDescending ? 'descending' : 'ascending') : undefined;
+  const isList = selection.lists?.includes(name) ?? false;
+  const sort = isList ? undefined : () => onSort(name, order === 'ascending');
   return html`
     <th scope="col" aria-sort=${order} style=${{ width: `${width}px` }}>
-      <button type="button" title="Sort by ${name}" data-type=${columnType(name, rows)} tabindex=${tabindex} onClick=${() => onSort(name, order === 'ascending')}>
+      <button type="button" title=${isList ? 'A list cannot be sorted' : `Sort by ${name}`} data-type=${columnType(name, rows)} tabindex=${tabindex} onClick=${sort}>
         <span class="truncate">${name || '""'}</span>${order && html`<${Icon} name=${selection.isDescending ? 'arrow-down' : 'arrow-up'} size=${12} />`}
       </button>
       <${ColumnResizer} ...${{ name, width, layout, tabindex }} values=${() => valuesOf(rows, name)} />

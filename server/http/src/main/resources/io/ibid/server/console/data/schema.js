@@ -31,6 +31,11 @@ export function declaredType(outline, path) {
   return type && (OWN_TYPES.includes(type) ? type : 'REGISTER');
 }
 
+const hasList = (outline) => outline.type === 'LIST' || [outline.element, ...Object.values(outline.fields ?? {})].some((inner) => inner && hasList(inner));
+
+/** Returns the names of a document's fields that are or hold a list. */
+export const listNames = (outline) => Object.entries(outline?.fields ?? {}).filter(([, field]) => hasList(field)).map(([name]) => name);
+
 /** Whether the field at a path is declared so that statements may see a value of the stored type. */
 export function isShown(outline, path, storedType) {
   return declaredType(outline, path) === storedType || (ALSO_SHOWN_BY[storedType] ?? []).includes(outlineAt(outline, path)?.type);

@@ -6,7 +6,8 @@ import { decodeKey, encodeKey, isObject, keyAt } from './rows.js';
 /**
  * Which documents of a collection are shown, and in which order.
  *
- * @typedef {{collection: string, filter: string, onlyConflicts: boolean, sort: string, isDescending: boolean, search?: ?import('./search.js').Search}} Selection
+ * @typedef {{collection: string, filter: string, onlyConflicts: boolean, sort: string, isDescending: boolean, lists?: string[],
+ *   search?: ?import('./search.js').Search}} Selection `lists` names the fields that are or hold a declared list
  */
 
 /** @typedef {{id: string, value: string}} Cursor a place in the order: a document's id and its sort field, as `encodeKey` writes them */
@@ -87,8 +88,18 @@ function matches({ collection, search }, args) {
   return `MATCH([${search.paths.map((path) => qualified(collection, path)).join(', ')}], PLAIN_QUERY(${args.add(search.text)}))`;
 }
 
+/** The view reads stored values, in which a list is a map. So a filter that names a list runs in a subquery under the schema. */
+function filterOf(selection) {
+  const { collection, filter, lists = [] } = selection;
+  const isNamed = (name) => (/^\w+$/.test(name) ? filter.split(/\W+/).includes(name) : filter.includes(name));
+  if (!lists.some(isNamed)) return conditionOf(selection);
+  const id = qualified(collection, ['_id']);
+  const matching = `${id} IN (SELECT /*+ {"#undeclared": false} */ ${id} FROM ${quote(collection)} WHERE ${conditionOf({ collection, filter })})`;
+  return [matching, conditionOf({ ...selection, filter: '' })].filter(Boolean).join(' AND ');
+}
+
 /** Returns the conditions that a selection's documents meet, including its search. */
-export const conditionsOf = (selection, args) => [conditionOf(selection), selection.search && matches(selection, args)].filter(Boolean);
+export const conditionsOf = (selection, args) => [filterOf(selection), selection.search && matches(selection, args)].filter(Boolean);
 
 function selectFrom(select, selection, cursor, isDescending, limit) {
   const args = new Arguments();

@@ -32,7 +32,7 @@ export function SignIn({ reason }) {
           mono
           value=${key}
           onChange=${setKey}
-          hint=${html`The server printed its key at the first start, unless it was given one with <code>--api-key</code>. A key of another database signs in at <code>/DATABASE/</code>.`}
+          hint=${html`Without <code>--api-key</code>, the server has written its key to <code>ID.operator-key</code> in its data folder. A key of another database signs in at <code>/DATABASE/</code>.`}
         />
         <${Checkbox} label="Stay signed in on this browser" value=${isRemembered} onChange=${setRemembered} />
         <${ErrorNotice} error=${submit.error ?? reason} />
