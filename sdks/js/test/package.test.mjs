@@ -51,14 +51,11 @@ test('a Node without WebAssembly is told so', () => {
   assert.match(run(process.execPath, '--jitless', '-e', script), /unsupported .* needs WebAssembly .*--jitless/);
 });
 
-test('the types keep the API of 0.3.0', () => {
+test('the types keep the API of 0.6.0', () => {
   const present = new Set(listApi(join(project(), 'node_modules/@ibid/sdk/types')));
-  const released = readFileSync(join(FIXTURES, '0.3.0/api.txt'), 'utf8').trimEnd().split('\n');
-  const withNull = (line) => line.replace(/(privateKey\?: string);/, '$1 | null;');
-  // A caller cannot name a parameter, so one that was unused may lose its underscore.
-  const withUsedParameters = (line) => line.replaceAll('(_', '(');
+  const released = readFileSync(join(FIXTURES, '0.6.0/api.txt'), 'utf8').trimEnd().split('\n');
   assert.deepEqual(
-    released.filter((line) => !present.has(withNull(line)) && !present.has(withUsedParameters(line))),
+    released.filter((line) => !present.has(line)),
     [],
   );
 });

@@ -9,7 +9,7 @@ const DECLARATION = /^(export )?(?:declare )?(?:abstract )?(?:class|interface|ty
 
 /** The top-level statements of a file that tsc has written. Each is a list of lines. */
 function statementsOf(path) {
-  const text = readFileSync(path, 'utf8').replace(/^ *\/\*\*.*?\*\/\n/gms, '');
+  const text = readFileSync(path, 'utf8').replace(/^ *\/\*\*(?:(?!\*\/).)*\*\/\n/gms, '');
   return text.split(/\n(?=[a-z])/).map((statement) => statement.trimEnd().split('\n'));
 }
 

@@ -28,8 +28,11 @@ import picocli.CommandLine.Model.OptionSpec;
 class ReleasedInterfaceTest {
     static final List<String> RELEASES = List.of("0.6.0");
 
-    /** Every restore holds the logins, and the command {@code hold} releases them. docs/upgrading.md has the step. */
-    private static final String WITHDRAWN = "\\./ibid (logins|restore --hold-logins) .*";
+    /** docs/upgrading.md has the step for each of these commands and flags. */
+    private static final String WITHDRAWN = "\\./ibid (logins|restore --hold-logins|convert --reencrypt) .*";
+
+    /** Likewise: a first sync is atomic at any size, so its limit and the mode {@code AUTO} are gone. */
+    private static final List<String> WITHDRAWN_DEFAULTS = List.of("initial_sync", "initial_sync_strict_bytes_max");
 
     @ParameterizedTest
     @FieldSource("RELEASES")
@@ -53,6 +56,9 @@ class ReleasedInterfaceTest {
         assertThat(released.size()).isGreaterThan(50);
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "settings"))) {
             for (int i = 0; i < released.size(); i++) {
+                if (WITHDRAWN_DEFAULTS.contains(released.name(i))) {
+                    continue;
+                }
                 Value.Struct arguments =
                         Value.Struct.builder().put("value", released.value(i)).build();
                 String statement = "ALTER SYSTEM SET " + released.name(i) + " = :value";

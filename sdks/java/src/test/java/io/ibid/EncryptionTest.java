@@ -346,7 +346,7 @@ final class EncryptionTest {
         }
     }
 
-    /** Encrypts, rotates, rewrites and decrypts until it is killed. */
+    /** Encrypts, rotates twice and decrypts until it is killed. */
     static final class KeyChanger {
         private KeyChanger() {}
 
@@ -356,7 +356,7 @@ final class EncryptionTest {
             while (true) {
                 DittoFactory.changeEncryptionKey(config(folder, 0), key(1));
                 DittoFactory.changeEncryptionKey(config(folder, 1), key(2));
-                KeyChange.reencrypt(options(folder, 2), new EncryptionKey(JcaProvider.INSTANCE, keyBytes(1)));
+                KeyChange.encrypt(options(folder, 2), new EncryptionKey(JcaProvider.INSTANCE, keyBytes(1)));
                 KeyChange.decrypt(options(folder, 1));
             }
         }

@@ -67,9 +67,6 @@ public final class ConvertCommand implements Callable<Integer> {
             description = "Encrypt the folder with this key, or replace its --encryption-key with this one.")
     private @Nullable Path newKeyFile;
 
-    @Option(names = "--reencrypt", hidden = true, description = "Rewrite the data even if it has the new key already.")
-    private boolean reencrypts;
-
     @Option(names = "--decrypt", description = "Remove the encryption.")
     private boolean decrypts;
 
@@ -106,9 +103,6 @@ public final class ConvertCommand implements Callable<Integer> {
     }
 
     private void checkOptions(@Nullable StoreKind wanted) {
-        if (newKeyFile == null && reencrypts) {
-            throw CommandFailure.usage("--reencrypt can only be used with --new-encryption-key FILE");
-        }
         if (newKeyFile == null && wanted == null && !decrypts) {
             throw CommandFailure.usage("say what to change: --to STORE, --new-encryption-key FILE or --decrypt");
         }
@@ -123,7 +117,7 @@ public final class ConvertCommand implements Callable<Integer> {
     private void convert(DatabaseOptions options, @Nullable StoreKind wanted, @Nullable EncryptionKey newKey) {
         String id = options.databaseId();
         if (newKey != null) {
-            report(id, reencrypts ? KeyChange.reencrypt(options, newKey) : KeyChange.encrypt(options, newKey));
+            report(id, KeyChange.encrypt(options, newKey));
             return;
         }
         if (decrypts) {
@@ -166,7 +160,7 @@ public final class ConvertCommand implements Callable<Integer> {
         String text = switch (outcome) {
             case UNCHANGED -> database + (decrypts ? " is not encrypted" : " already has the new key");
             case ROTATED -> "rotated the key of " + database + "; earlier backups still need the old key";
-            case ENCRYPTED, REENCRYPTED, DECRYPTED -> verb + " " + database;
+            case ENCRYPTED, DECRYPTED -> verb + " " + database;
         };
         print(
                 text,

@@ -34,7 +34,7 @@ class PublicApiTest {
         val classes = classesBeside(Ditto::class.java) + classesBeside(DittoInitializer::class.java)
         val current = classes.filter(::isPublic).flatMap(::describe).toSortedSet()
         System.getProperty("ibid.api.write")?.let { Paths.get(it).writeLines(current) }
-        val released = Paths.get("src/test/resources/public-api-0.3.0.txt").readLines()
+        val released = Paths.get("src/test/resources/public-api-0.6.0.txt").readLines()
         assertThat(released).hasSizeGreaterThan(500)
         assertThat(released - current).isEmpty()
     }

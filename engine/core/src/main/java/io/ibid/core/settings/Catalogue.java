@@ -117,8 +117,8 @@ public final class Catalogue {
     public static final Parameter<Long> SYNC_FRAME_BYTES_MAX = whole("sync_frame_bytes_max", 65_536, 1 << 20, AT_START);
     public static final Parameter<Long> CLOCK_AHEAD_HOURS_MAX =
             added("clock_ahead_hours_max", new Whole(1, 8784), Value.of(8784), AT_START);
-    public static final Parameter<String> INITIAL_SYNC = added(
-            "initial_sync", Choice.of("STRICT", "PROGRESSIVE").withFormerDefault("AUTO"), Value.of("STRICT"), AT_ONCE);
+    public static final Parameter<String> INITIAL_SYNC =
+            added("initial_sync", Choice.of("STRICT", "PROGRESSIVE"), Value.of("STRICT"), AT_ONCE);
     public static final Parameter<String> POWER_PROFILE =
             added("power_profile", Choice.of("FOREGROUND", "BACKGROUND"), Value.of("FOREGROUND"), AT_ONCE);
     public static final Parameter<String> STALE_PEER_POLICY =

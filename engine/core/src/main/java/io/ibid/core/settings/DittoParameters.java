@@ -21,7 +21,6 @@ public final class DittoParameters {
             "dql_enable_preview_mode",
             "dql_use_legacy_projection",
             "enable_reaper_preferred_hour_scheduling",
-            "initial_sync_strict_bytes_max",
             "max_query_time",
             "network_enable_ngn",
             "remote_flamegraph_request_enabled");

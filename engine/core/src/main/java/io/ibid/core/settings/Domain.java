@@ -149,22 +149,14 @@ public interface Domain<T> {
     }
 
     /** A choice of words, in any case. */
-    record Choice(List<String> words, @Nullable String formerDefault) implements Domain<String> {
+    record Choice(List<String> words) implements Domain<String> {
         static Choice of(String... words) {
-            return new Choice(List.of(words), null);
-        }
-
-        /** Also accepts the default of earlier releases, which stands for the first word. */
-        Choice withFormerDefault(String word) {
-            return new Choice(words, word);
+            return new Choice(List.of(words));
         }
 
         @Override
         public Value accept(String parameter, Value given) {
             if (given instanceof Value.Text(String text)) {
-                if (text.equalsIgnoreCase(formerDefault)) {
-                    return Value.of(words.getFirst());
-                }
                 for (String word : words) {
                     if (word.equalsIgnoreCase(text)) {
                         return Value.of(word);

@@ -8,9 +8,6 @@ import org.slf4j.event.Level;
 public final class LibraryVersions {
     private static final int JACKSON_MINOR_MIN = 15;
 
-    /** Jackson's Kotlin module can name fields after properties since this version. */
-    private static final int JACKSON_KOTLIN_MINOR_MIN = 16;
-
     private LibraryVersions() {}
 
     /**
@@ -35,13 +32,13 @@ public final class LibraryVersions {
      *
      * @throws IllegalStateException if Jackson is too old
      */
-    static void requireJackson(LinkageError failure, boolean hasKotlinModule) {
-        int needed = hasKotlinModule ? JACKSON_KOTLIN_MINOR_MIN : JACKSON_MINOR_MIN;
+    static void requireJackson(LinkageError failure) {
         for (Version found :
                 new Version[] {PackageVersion.VERSION, com.fasterxml.jackson.core.json.PackageVersion.VERSION}) {
-            if (found.getMinorVersion() < needed) {
+            if (found.getMinorVersion() < JACKSON_MINOR_MIN) {
                 throw new IllegalStateException(
-                        "Ibid needs Jackson 2." + needed + " or newer to convert objects, and the application has "
+                        "Ibid needs Jackson 2." + JACKSON_MINOR_MIN
+                                + " or newer to convert objects, and the application has "
                                 + found.getArtifactId() + " " + found
                                 + ". Upgrade all of Jackson's artifacts, or use maps",
                         failure);

@@ -15,7 +15,6 @@ import io.ibid.core.error.IbidException;
 import io.ibid.peer.platform.Host;
 import java.io.IOException;
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -87,12 +86,15 @@ public final class UserObjects {
             }
             return Jackson3Support.addTo(builder.build());
         } catch (LinkageError e) {
-            LibraryVersions.requireJackson(e, !kotlinSupport().isEmpty());
+            LibraryVersions.requireJackson(e);
             throw e;
         }
     }
 
-    /** A later module takes precedence over an earlier one. */
+    /**
+     * A later module takes precedence over an earlier one. Jackson's Kotlin module is not looked up, because it changes the
+     * names of stored fields, and a framework may have put it on the class path.
+     */
     private static JsonMapper.Builder builder() {
         return JsonMapper.builder()
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
@@ -101,29 +103,9 @@ public final class UserObjects {
                 .addModule(new SimpleModule()
                         .setSerializerModifier(new LostContent())
                         .setDeserializerModifier(new WholeFloats()))
-                .addModules(kotlinSupport())
                 .addModules(Host.current().jacksonModules().stream()
                         .map(Module.class::cast)
                         .toList());
-    }
-
-    /**
-     * Returns the Jackson module of {@code ibid-kotlin} 0.6.0, so that an application which still has that library keeps its stored names.
-     * Jackson's own Kotlin
-     * module is not used: it changes the names of stored fields, which must not happen just because a framework has put
-     * it on the class path.
-     */
-    private static List<Module> kotlinSupport() {
-        try {
-            return List.of(Class.forName("io.ibid.kotlin.DataClassModule")
-                    .asSubclass(Module.class)
-                    .getConstructor()
-                    .newInstance());
-        } catch (ClassNotFoundException absent) {
-            return List.of();
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("ibid-kotlin is present but cannot be loaded", e);
-        }
     }
 
     /**
@@ -135,7 +117,7 @@ public final class UserObjects {
                 && invalid.getType() != null
                 && Arrays.stream(invalid.getType().getRawClass().getAnnotations())
                         .anyMatch(mark -> mark.annotationType().getName().equals("kotlin.Metadata"));
-        return isKotlinClass && kotlinSupport().isEmpty()
+        return isKotlinClass
                 ? "; Kotlin classes need the Kotlin SDK, or Jackson's Kotlin module in DittoJackson.configure"
                 : "";
     }
@@ -160,7 +142,7 @@ public final class UserObjects {
             String problem = "cannot convert an object of " + object.getClass().getName() + " to a value: " + reason(e);
             throw placeOf(e, path).invalid(problem, e);
         } catch (LinkageError e) {
-            LibraryVersions.requireJackson(e, !kotlinSupport().isEmpty());
+            LibraryVersions.requireJackson(e);
             throw e;
         } catch (StackOverflowError e) { // Jackson catches this only in beans
             throw path.invalid("an object of " + object.getClass().getName() + " contains itself", e);
@@ -203,7 +185,7 @@ public final class UserObjects {
                     "cannot convert the value to " + type.getSimpleName() + ": " + reason(e) + place + kotlinRemedy(e),
                     e);
         } catch (LinkageError e) {
-            LibraryVersions.requireJackson(e, !kotlinSupport().isEmpty());
+            LibraryVersions.requireJackson(e);
             throw e;
         } catch (IllegalArgumentException e) { // a deserializer outside any property has thrown it
             throw new IbidException(

@@ -29,7 +29,6 @@ public final class KeyChange {
         UNCHANGED,
         ENCRYPTED,
         ROTATED,
-        REENCRYPTED,
         DECRYPTED
     }
 
@@ -55,15 +54,6 @@ public final class KeyChange {
      */
     public static Outcome encrypt(DatabaseOptions options, EncryptionKey key) {
         return locked(options, key, change -> change.encryptOrRotate(key));
-    }
-
-    /** Works like {@link #encrypt}, but draws a new data key even if the folder has this key already. */
-    public static Outcome reencrypt(DatabaseOptions options, EncryptionKey key) {
-        return locked(options, key, change -> {
-            boolean hasKey = DataKeyFile.fits(change.folder, key);
-            change.rewrite(DataKeyFile.open(change.folder, hasKey ? key : options.encryptionKey()), key);
-            return Outcome.REENCRYPTED;
-        });
     }
 
     public static Outcome decrypt(DatabaseOptions options) {

@@ -192,7 +192,8 @@ class SmallFilesTest {
         assertWhole(encrypted(2));
         assertThat(file).hasBinaryContent(beforeReencryption);
 
-        KeyChange.reencrypt(encrypted(2), key(2));
+        KeyChange.decrypt(encrypted(2));
+        KeyChange.encrypt(encrypted(2).encryptedWith(null), key(2));
         byte[] intact = Files.readAllBytes(file);
         byte[] flipped = intact.clone();
         flipped[40] ^= 1;
