@@ -105,15 +105,22 @@ final class ChannelLab {
     }
 
     void record(PeerKey device, @Nullable StoreId store, Grant grant, long clockAheadMs) {
-        new LoginOnDevice(device, store, grant, TEMPLATE, clockAheadMs)
-                .record(database(server).writer(), database(server)::published, () -> {});
+        database(server)
+                .sync()
+                .loginRecorder()
+                .record(new LoginOnDevice(device, store, grant, TEMPLATE, clockAheadMs), () -> {});
         lab.run(50);
     }
 
     /** Records a login whose request began earlier, and ends now. */
     void recordLate(SimulatedPeer device, String user, long issuedAtMs) {
-        new LoginOnDevice(device.peerKey(), null, grant(user, issuedAtMs, Grant.NEVER), TEMPLATE, 0, nowMs())
-                .record(database(server).writer(), database(server)::published, () -> {});
+        database(server)
+                .sync()
+                .loginRecorder()
+                .record(
+                        new LoginOnDevice(
+                                device.peerKey(), null, grant(user, issuedAtMs, Grant.NEVER), TEMPLATE, 0, nowMs()),
+                        () -> {});
         lab.run(50);
     }
 

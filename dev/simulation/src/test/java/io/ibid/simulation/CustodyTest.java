@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
+import io.ibid.core.store.Decided;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.OptionalCapabilities;
@@ -32,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CustodyTest {
     private static final Permissions CREW = Shops.of("f1");
     private static final Permissions OTHER_CREW = Shops.of("f2");
+    private static final String GIVE_UP = "DELETE FROM system:undelivered WHERE user_id = 'a'";
 
     private Lab lab;
     private BlobDeliveryTest.Fixture fixture;
@@ -243,6 +246,93 @@ class CustodyTest {
         assertThat(carried()).isEqualTo(sales(1));
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false"})
+    void a_sale_arrives_that_is_evicted_just_after_gaining_the_right_to_send_it(boolean isByLogin, boolean restarts) {
+        dropPermits();
+        logIn("cat", SimulatedAuthority.permit(PHOTOS, "true", "false"));
+        sellAndBreak(sales(1));
+        land();
+        lab.run(SyncThreshold.PEER_STATE_SAVE_MS.value());
+        fixture.disconnect(ann, server);
+        logIn("cat", CREW);
+        if (restarts) {
+            ann.die(/* isPowerCut= */ true);
+            fixture.start(ann);
+            lab.subscribe(ann, ALL_PHOTOS);
+        }
+        if (isByLogin) {
+            logIn("dan", OTHER_CREW);
+        } else {
+            evict(sales(1));
+        }
+        assertThat(carried()).isEqualTo(sales(1));
+
+        logIn("cat", CREW);
+        land();
+
+        assertDelivered(sales(1));
+    }
+
+    // ---- giving up work that is merged with a sale
+
+    private void execute(String statement) {
+        lab.write(ann, t -> TransactionModel.execute(t, statement));
+    }
+
+    private Decided giveUpAll() {
+        List<Decided> outcome = lab.begin(ann, t -> TransactionModel.execute(t, GIVE_UP));
+        lab.run(100);
+        return outcome.getFirst();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UPDATE photos SET note = 1, false",
+        "UPDATE photos SET note = 1, true",
+        "DELETE FROM photos WHERE true, false"
+    })
+    void work_is_not_given_up_together_with_an_undelivered_sale(String work, boolean isEvicted) {
+        land();
+        fixture.disconnect(ann, server);
+        lab.run(1_000);
+        sellAndBreak(sales(1));
+        execute(work);
+        if (isEvicted) {
+            evict(sales(1));
+        }
+
+        assertThat(giveUpAll())
+                .isInstanceOfSatisfying(
+                        Decided.Failed.class,
+                        failed -> assertThat(failed.cause()).hasMessageContainingAll("f1/1000", "#discard_carried"));
+
+        land();
+        assertDelivered(sales(1));
+    }
+
+    @Test
+    void a_directive_gives_up_the_merged_sale_too() {
+        sellAndBreak(sales(1));
+        execute("UPDATE photos SET note = 1");
+        execute("/*+ {\"#discard_carried\": true} */ " + GIVE_UP);
+        assertThat(database().sync().status().undeliveredWork()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UPDATE photos SET text = 1", "DELETE FROM photos WHERE true"})
+    void work_on_a_delivered_sale_is_given_up_offline(String work) {
+        sellAndBreak(sales(1));
+        land();
+        lab.run(SyncThreshold.PEER_STATE_SAVE_MS.value());
+        fixture.disconnect(ann, server);
+        ann.die(/* isPowerCut= */ false);
+        fixture.start(ann);
+        execute(work);
+        assertThat(giveUpAll()).isInstanceOf(Decided.Committed.class);
+        assertThat(database().sync().status().undeliveredWork()).isEmpty();
+    }
+
     @Test
     void a_tablet_that_has_had_no_server_gives_its_first_one_what_it_has_evicted_lately() {
         ann = lab.peer(false);
@@ -274,6 +364,18 @@ class CustodyTest {
     }
 
     @Test
+    void a_delivered_sale_is_not_carried_after_a_restart() {
+        sellAndBreak(sales(1));
+        land();
+        lab.run(SyncThreshold.PEER_STATE_SAVE_MS.value());
+        fixture.disconnect(ann, server);
+        ann.die(/* isPowerCut= */ false);
+        fixture.start(ann);
+        lab.write(ann, t -> Lab.evict(t, PHOTOS, "f1/1000"));
+        assertDelivered(sales(1));
+    }
+
+    @Test
     void a_sale_that_a_neighbour_brings_back_needs_no_copy() {
         sell(sales(1), 100);
         lab.write(ann, t -> Lab.evict(t, PHOTOS, "f1/1000"));
@@ -298,6 +400,27 @@ class CustodyTest {
 
         assertThat(carried()).isEmpty();
         assertThat(sales(20)).allMatch(id -> Lab.knows(server, PHOTOS, id) != hasErasedThem);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void only_an_older_server_must_drop_its_token_to_check_the_sales_against_its_evictions(boolean isOlder) {
+        ann.die(/* isPowerCut= */ false);
+        ann.capabilities = isOlder ? OptionalCapabilities.WITHOUT_HELD_BY_QUERY : OptionalCapabilities.ALL;
+        fixture.start(ann);
+        lab.subscribe(ann, ALL_PHOTOS);
+        lab.write(ann, t -> Lab.insert(t, PHOTOS, "f1/own"));
+        land();
+        fixture.disconnect(ann, server);
+        sellAndBreak(sales(1));
+        evict(sales(1));
+        lab.sent.clear();
+
+        land();
+
+        assertThat(lab.labels().stream().anyMatch(label -> label.startsWith("RESET")))
+                .isEqualTo(isOlder);
+        assertDelivered(sales(1));
     }
 
     @Test

@@ -62,6 +62,26 @@ class ExemptionTest {
         run.write(peer, t -> Lab.insert(t, "questions", id, SimulatedQuery.KIND_FIELD, kind));
     }
 
+    // ---- timestamps
+
+    @Test
+    void an_initial_document_may_repeat_the_event_of_its_hidden_copy() {
+        connect(2);
+        String seed = "INSERT INTO questions INITIAL DOCUMENTS ({'_id': '" + FIRST + "', 'at': 0})";
+        run.write(device, t -> TransactionModel.execute(t, seed));
+        run.ask(device, FIRST);
+        run.deafen(device, QUESTIONS);
+        run.evict(device, FIRST);
+        run.inspect(
+                device,
+                state -> assertThat(state.retained().deliveredCopy(OracleLab.question(FIRST)))
+                        .isNotNull());
+
+        run.write(device, t -> TransactionModel.execute(t, seed));
+
+        assertThat(Lab.knows(device, "questions", FIRST)).isTrue();
+    }
+
     // ---- causal order
 
     @Test

@@ -51,7 +51,8 @@ class RecordedSessionTest extends SessionFixture {
             "sets",
             "differences",
             "held-by-query",
-            "permits");
+            "permits",
+            "rights");
 
     private final List<String> frames = new ArrayList<>();
     private final TreeSet<String> kinds = new TreeSet<>();
@@ -107,7 +108,18 @@ class RecordedSessionTest extends SessionFixture {
         aChangeOfSets();
         aCounterOfManyWriters();
         anOrderThatCrossesAReader();
+        aQuestionAboutRights();
         Files.writeString(Path.of(RESOURCES, System.getProperty("ibid.corpus.session") + ".txt"), told(frames));
+    }
+
+    private void aQuestionAboutRights() {
+        SimulatedPeer office = lab.peer(true);
+        office.logIn(Grant.SERVER);
+        lab.start(office, List.of());
+        SimulatedPeer ann = RightsInquiryTest.logIn(lab, office, "ann");
+        RightsInquiryTest.moveBehind(RightsInquiryTest.logIn(lab, office, "dan"), ann, office);
+        lab.write(office, t -> FollowedSetsTest.share(t, "flight"));
+        lab.run(30_000);
     }
 
     private void anOrderThatCrossesAReader() {

@@ -238,11 +238,11 @@ class RefusedWorkTest {
                 Lab.delete(t, ORDERS, "bob/1");
             }
         })));
-        assertThat(total(server, "bob/1")).isEqualTo("nothing");
+        assertThat(Lab.field(server, ORDERS, "bob/1", "card")).isEqualTo("nothing");
         assertThat(keptValues()).isNotEmpty().doesNotContain("4111");
     }
 
-    /** Lets the next sessions run the task between the review of a requested version and the write that lists it. */
+    /** Lets the next sessions run the task between the review of a refused version and the write that lists it. */
     private void beforeListing(Runnable task) {
         RefusalKeeper keeper = database(server).sync().access().refusalKeeper();
         database(server).sync().access().setRefusalKeeper(new RefusalKeeper() {
@@ -250,8 +250,11 @@ class RefusedWorkTest {
             public Collector collectFrom(PeerKey device, String userId) {
                 Collector collector = keeper.collectFrom(device, userId);
                 return new Collector() {
+                    private boolean hasRefused;
+
                     @Override
                     public Proposal review(Head head, IncomingUnit unit, Refusals refusals, Proposal proposal) {
+                        hasRefused = refusals.documents().containsKey(CrewLab.order("bob/1"));
                         return collector.review(head, unit, refusals, proposal);
                     }
 
@@ -267,7 +270,7 @@ class RefusedWorkTest {
 
                     @Override
                     public void onApplied() {
-                        if (wasRequested(CrewLab.order("bob/1"))) {
+                        if (hasRefused) {
                             task.run();
                         }
                         collector.onApplied();

@@ -71,6 +71,36 @@ class RestartedReceiverTest extends SessionFixture {
     }
 
     @Test
+    void a_backfill_resumes_although_the_restarted_app_subscribes_only_after_it_has_connected() {
+        insertBikes(server);
+        lab.start(device, List.of(server), BIKES);
+        killDuringBackfill(device);
+
+        lab.start(device, List.of(server));
+        lab.run(10_000);
+        lab.subscribe(device, BIKES);
+        lab.run(20_000);
+
+        assertHasAllBikes(device);
+        assertThat(sentTo(device)).isLessThan(COUNT * 5 / 4);
+    }
+
+    @Test
+    void a_saved_backfill_is_dropped_if_the_restarted_app_does_not_subscribe_to_it() {
+        insertBikes(server);
+        lab.start(device, List.of(server), BIKES);
+        killDuringBackfill(device);
+
+        lab.start(device, List.of(server));
+        lab.run(70_000);
+        lab.sent.clear();
+        lab.subscribe(device, BIKES);
+        lab.run(20_000);
+
+        assertThat(sentTo(device)).isEqualTo(COUNT);
+    }
+
+    @Test
     void the_progress_continues_after_a_restart() {
         insertBikes(server);
         lab.start(device, List.of(server), BIKES);

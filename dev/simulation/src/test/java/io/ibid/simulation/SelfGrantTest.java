@@ -26,6 +26,7 @@ import io.ibid.core.threshold.ThresholdGroup;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.OptionalCapabilities;
+import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
@@ -339,6 +340,29 @@ class SelfGrantTest {
         assertThat(chat.isAdmin("bob")).isTrue();
     }
 
+    @Test
+    void a_self_grant_after_an_offline_switch_is_undone_although_a_writer_relays_it_unsigned() {
+        Grant removed = remember("bob");
+        remember("ann");
+        chat.write(server, DELETE_BOB);
+        switchTo(removed);
+        chat.write(bob, ADD_BOB);
+        chat.lab.run(30_000);
+        assertBobIsRemoved();
+    }
+
+    @Test
+    void a_grant_by_an_admin_who_has_switched_in_offline_stays_although_a_writer_relays_it_unsigned() {
+        Grant admin = remember("ann");
+        remember("bob");
+        chat.write(server, DELETE_BOB);
+        switchTo(admin);
+        chat.write(bob, ADD_BOB);
+        chat.lab.run(30_000);
+        assertNothingIsUndone();
+        assertThat(chat.isAdmin("bob")).isTrue();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_self_grant_is_undone_although_an_admin_has_switched_in_and_connected(boolean adminEditsIt) {
@@ -377,6 +401,18 @@ class SelfGrantTest {
         }
         assertBobIsRemoved();
         assertThat(chat.converged()).anyMatch(document -> document.contains("editor") && document.contains("of Ann"));
+    }
+
+    @Test
+    void a_self_grant_is_undone_although_the_servers_disk_has_failed_during_the_login() {
+        chat.changeUser(bob, "ann", 0);
+        server.disk().inject(PowerCutStorage.Fault.SYNC_ERROR);
+        chat.changeUser(bob, "bob", 0);
+        server.disk().repair();
+        chat.lab.run(30_000);
+        chat.write(server, DELETE_BOB);
+        chat.write(bob, ADD_BOB);
+        assertBobIsRemoved();
     }
 
     @Test

@@ -64,7 +64,7 @@ class TeamRunTest {
                 .containsKeys("terms of leaders", "restores of the server", "restores of devices", "evictions")
                 .containsKeys("mutual dismissals", "relayed signed versions", "exchanges")
                 .containsKeys("M5 undone changes", "M5 writes after a logout", "documents beyond a credential")
-                .containsKeys("refusals", "changes of subscriptions")
+                .containsKeys("refusals", "changes of subscriptions", "offline switches")
                 .containsKeys("logins of ALL", "logins of CREDENTIAL_ONLY", "logins of CERTIFICATE_ONLY");
     }
 

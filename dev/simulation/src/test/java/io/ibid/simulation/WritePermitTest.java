@@ -395,8 +395,13 @@ class WritePermitTest {
         tablet.logIn(grant);
         lab.start(tablet, List.of(), "SELECT * FROM orders", "SELECT * FROM roster");
         if (isRecorded) {
-            new LoginOnDevice(tablet.peerKey(), database(tablet).store().storeId(), grant, ROSTER, 0)
-                    .record(database(server).writer(), database(server)::published, () -> {});
+            database(server)
+                    .sync()
+                    .loginRecorder()
+                    .record(
+                            new LoginOnDevice(
+                                    tablet.peerKey(), database(tablet).store().storeId(), grant, ROSTER, 0),
+                            () -> {});
         }
         lab.run(100);
         return tablet;
@@ -428,8 +433,10 @@ class WritePermitTest {
                 {"sets": [{"name": "mine", "query": "SELECT sale FROM roster WHERE who = :user"}],
                  "read": {"everything": true},
                  "write": {"queriesByCollection": {"orders": ["true"], "roster": ["_id IN {{mine}}"]}}}"""));
-        new LoginOnDevice(bob.peerKey(), null, supervisor, allOrders, 0)
-                .record(database(server).writer(), database(server)::published, () -> {});
+        database(server)
+                .sync()
+                .loginRecorder()
+                .record(new LoginOnDevice(bob.peerKey(), null, supervisor, allOrders, 0), () -> {});
         lab.run(2_000);
 
         SignerRights rights = new SignerRights((device, grant, credential) -> null, crew.shops::wallMs);

@@ -29,9 +29,13 @@ public final class SimulatedApp implements App {
     private final Consumer<Grant> onLogin;
     private final UnaryOperator<Grant> renewal;
     private final SimulatedLoginFile file;
+    private final boolean hasPinPad;
 
     /** The login that the user has asked for last; null after a logout. */
     private @Nullable Grant wanted;
+
+    /** The last login of the user whom the present one has replaced; null if there is none, or a switch to it has begun. */
+    private @Nullable Grant former;
 
     /** Null while the device has no process. */
     private @Nullable Running running;
@@ -40,7 +44,9 @@ public final class SimulatedApp implements App {
      * @param onLogin gets each grant that the device begins to use, also a kept one after a restart
      * @param renewal returns the grant that replaces one whose lifetime is half over
      */
-    public SimulatedApp(SplittableRandom random, Consumer<Grant> onLogin, UnaryOperator<Grant> renewal) {
+    public SimulatedApp(
+            SplittableRandom random, boolean hasPinPad, Consumer<Grant> onLogin, UnaryOperator<Grant> renewal) {
+        this.hasPinPad = hasPinPad;
         this.random = random;
         this.file = new SimulatedLoginFile(random);
         this.onLogin = onLogin;
@@ -53,6 +59,18 @@ public final class SimulatedApp implements App {
         if (running != null) {
             running.reconcile();
         }
+    }
+
+    /** Begins a switch to the former user by a PIN, and returns true, if the device remembers that user's login. */
+    public boolean trySwitchBack() {
+        Running process = running;
+        Grant next = former;
+        if (process == null || next == null || !isSettled() || !process.trySwitchTo(next)) {
+            return false;
+        }
+        wanted = next;
+        former = null;
+        return true;
     }
 
     public void logOut() {
@@ -96,6 +114,7 @@ public final class SimulatedApp implements App {
     private final class Running implements ExpirationHandler {
         private final Logins logins;
         private final Timers timers;
+        private final SimulatedPinPad pinPad;
         private @Nullable Grant present;
         private Runnable discardAttempt = () -> {};
         private Timers.Timer retry = () -> {};
@@ -103,6 +122,11 @@ public final class SimulatedApp implements App {
         Running(Logins logins, Timers timers) {
             this.logins = logins;
             this.timers = timers;
+            this.pinPad = new SimulatedPinPad(logins);
+        }
+
+        boolean trySwitchTo(Grant next) {
+            return pinPad.trySwitchTo(next.userId(), () -> timers.after(0, this::reconcile));
         }
 
         void onChanged(Consumer<@Nullable Grant> listener) {
@@ -113,7 +137,12 @@ public final class SimulatedApp implements App {
                     : Objects.requireNonNull(login.certified()).grant();
             listener.accept(present);
             if (present != null && !present.equals(before)) {
+                String user = present.userId();
+                former = before == null || before.userId().equals(user) ? former : before;
                 onLogin.accept(present);
+                if (hasPinPad) {
+                    timers.after(0, () -> pinPad.remember(user));
+                }
             }
         }
 

@@ -79,7 +79,13 @@ public record SimulatedLoginService(
 
     public LoginHost host(String peerKey, LoginStore file, Offload offload) {
         return new LoginHost(
-                peerKey, challenge -> challenge, fields -> readCredential(peerKey, fields), file, this, offload);
+                peerKey,
+                challenge -> challenge,
+                fields -> readCredential(peerKey, fields),
+                file,
+                this,
+                offload,
+                /* secretIterations= */ 1);
     }
 
     static Logins.Secret secretFor(Grant grant) {

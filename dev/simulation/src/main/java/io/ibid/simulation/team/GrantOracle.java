@@ -9,6 +9,7 @@ import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.simulation.network.VirtualTime;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Checks M5: no commit of the server gives a user a right by that user's own forbidden write.
@@ -32,11 +34,14 @@ final class GrantOracle {
     /** The writes that no server has committed yet. */
     private final Map<DocumentKey, List<Event>> inFlight = new HashMap<>();
 
+    /** The writes that a server has committed. */
+    private final Map<DocumentKey, List<Event>> committed = new HashMap<>();
+
     /** The events of all writes, and those that servers have added. */
     private final Set<Dot> known = new HashSet<>();
 
     /** @param canGrant false for a note or a removal */
-    private record Event(Dot dot, String author, boolean canGrant, String device, long writtenUs) {
+    private record Event(Dot dot, String author, boolean canGrant, String device, StoreId store, long writtenUs) {
         @Override
         public String toString() {
             return author + (canGrant ? "'s grant on " : "'s write on ") + device;
@@ -49,11 +54,11 @@ final class GrantOracle {
         this.checks = checks;
     }
 
-    void onWritten(String device, String author, DocumentKey key, Dot dot, boolean canGrant) {
+    void onWritten(String device, StoreId store, String author, DocumentKey key, Dot dot, boolean canGrant) {
         known.add(dot);
         authors.onClockRead(HybridClock.milliseconds(dot.hlc()));
         inFlight.computeIfAbsent(key, first -> new ArrayList<>())
-                .add(new Event(dot, author, canGrant, device, time.nowUs()));
+                .add(new Event(dot, author, canGrant, device, store, time.nowUs()));
     }
 
     void onCommit(Commit commit) {
@@ -70,13 +75,25 @@ final class GrantOracle {
             if (!events.isEmpty()) {
                 arrived.put(key, events);
                 if (!areOnlySettlements(after.filter(dot -> !before.covers(dot) && known.add(dot)))) {
-                    checkUndo(commit, key, events);
+                    checkUndo(commit, key, withContested(key, events, before, after));
                 }
+                committed.computeIfAbsent(key, first -> new ArrayList<>()).addAll(events);
             }
         }
         if (commit.origin() != null && !arrived.isEmpty()) {
             TeamSchema.USERS.forEach(user -> checkGains(commit, arrived, user));
         }
+    }
+
+    /** An arriving removal lets the server undo the earlier write of the removed user that is concurrent with it. */
+    private List<Event> withContested(DocumentKey key, List<Event> arrived, VersionVector before, VersionVector after) {
+        Predicate<Dot> isUndoneNow =
+                UndoActors.undoneIn(after).and(UndoActors.undoneIn(before).negate());
+        List<Event> events = new ArrayList<>(arrived);
+        committed.getOrDefault(key, List.of()).stream()
+                .filter(event -> isUndoneNow.test(event.dot()))
+                .forEach(events::add);
+        return events;
     }
 
     /** A merge that settles a late edit against an earlier undo adds an event too, but takes no change back. */
@@ -134,7 +151,8 @@ final class GrantOracle {
     }
 
     private boolean isAttributed(Event event) {
-        return authors.knows(event.device(), event.author(), event.writtenUs());
+        return authors.knows(
+                event.device(), event.store(), event.author(), event.dot().hlc(), event.writtenUs());
     }
 
     /** A grant by another user always passes, since the server cannot tell an accomplice from an offline admin. */

@@ -71,7 +71,7 @@ final class RemovalOracle {
     }
 
     /** Sync may learn of a commit before this oracle does. */
-    private void catchUp() {
+    void catchUp() {
         try (Published state = server.published()) {
             if (state.commitId() > newestCommit) {
                 observe(state);
@@ -110,9 +110,8 @@ final class RemovalOracle {
         reader.timed.removeIf(version -> reader.readable.contains(version.key()));
     }
 
-    /** Checks a change, a deletion or a digest that the server sends. */
+    /** Checks a change, a deletion or a digest that the server has sent. {@link #catchUp} must have run at the sending. */
     void onSent(String user, Message.Entry entry) {
-        catchUp();
         checks.count(entry.signature() == null ? "M1 versions" : "M1 signed versions");
         VersionVector allowed = readerOf(user).versions.getOrDefault(entry.key(), VersionVector.EMPTY);
         if (!entry.delta().vv().isAtMost(allowed)) {

@@ -14,6 +14,9 @@ final class RightsHistory {
     /** As {@link #sinceUs}, but a break counts only if the server has issued a credential to the user during it. */
     private final Map<Fact, Long> evaluatedSinceUs = new HashMap<>();
 
+    /** When each right has first held. */
+    private final Map<Fact, Long> firstUs = new HashMap<>();
+
     enum Kind {
         READS,
         WRITES,
@@ -42,6 +45,7 @@ final class RightsHistory {
     private void update(Fact fact, boolean holds) {
         if (holds) {
             sinceUs.putIfAbsent(fact, time.nowUs());
+            firstUs.putIfAbsent(fact, time.nowUs());
             evaluatedSinceUs.putIfAbsent(fact, time.nowUs());
         } else {
             sinceUs.remove(fact);
@@ -51,6 +55,11 @@ final class RightsHistory {
     /** Returns {@link Long#MAX_VALUE} if the user lacks the right now. */
     long sinceUs(String user, Kind kind, DocumentKey key) {
         return sinceUs.getOrDefault(new Fact(user, kind, key), Long.MAX_VALUE);
+    }
+
+    /** A restored server reads the seniority from its backup, in which a membership may never have ended. */
+    void onRestored() {
+        evaluatedSinceUs.putAll(firstUs);
     }
 
     /** Records that the server has evaluated the user's sets, and so knows which memberships have ended. */

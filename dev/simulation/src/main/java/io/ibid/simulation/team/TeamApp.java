@@ -12,6 +12,7 @@ import io.ibid.simulation.machine.Fleet;
 import io.ibid.simulation.machine.SimulatedLoginFile;
 import io.ibid.simulation.machine.SimulatedLoginService;
 import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.machine.SimulatedPinPad;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -98,6 +99,17 @@ final class TeamApp implements App {
         }
     }
 
+    /** Begins a switch by a PIN, and returns true, if the device remembers the user. A login follows if the switch fails. */
+    boolean trySwitchTo(String next) {
+        if (running == null || !running.hasUser() || wantsLogout || next.equals(user) || !running.trySwitchTo(next)) {
+            return false;
+        }
+        fleet.trace(device.address(), "switch", next);
+        server.authors().onSwitchedOffline(device.address());
+        user = next;
+        return true;
+    }
+
     /** Returns the user's last login, even a rejected one; null while the device is down or changes its user. */
     @Nullable
     Grant login() {
@@ -123,11 +135,7 @@ final class TeamApp implements App {
         running = started;
         logins.whenChanged(() -> started.onChanged(onChanged));
         logins.handlers(SERVER).add(started);
-        if (wantsLogout) {
-            started.logOut();
-        } else if (!started.hasUser()) {
-            started.logIn();
-        }
+        started.catchUpWithUser();
         logins.setDialled(List.of(SERVER.toString()));
     }
 
@@ -145,6 +153,7 @@ final class TeamApp implements App {
     private final class Running implements ExpirationHandler {
         private final Logins logins;
         private final Timers timers;
+        private final SimulatedPinPad pinPad;
         private @Nullable Grant present;
         private Runnable discardAttempt = () -> {};
         private Timers.Timer retry = () -> {};
@@ -152,6 +161,20 @@ final class TeamApp implements App {
         Running(Logins logins, Timers timers) {
             this.logins = logins;
             this.timers = timers;
+            this.pinPad = new SimulatedPinPad(logins);
+        }
+
+        boolean trySwitchTo(String next) {
+            return pinPad.trySwitchTo(next, () -> timers.after(0, this::catchUpWithUser));
+        }
+
+        /** The user may have asked for something else during a switch, or while the device was down. */
+        private void catchUpWithUser() {
+            if (wantsLogout) {
+                logOut();
+            } else if (!hasUser()) {
+                logIn();
+            }
         }
 
         boolean hasUser() {
@@ -168,8 +191,11 @@ final class TeamApp implements App {
             server.continuityOf(device).onLogin(present == null ? null : present.userId());
             if (present != null && !present.equals(before)) {
                 fleet.trace(device.address(), "logged in", present.userId() + " " + present.permissions());
-
                 fleet.network().renewed(device.address());
+                if (SimulatedPinPad.isOn(device)) {
+                    String entered = present.userId();
+                    timers.after(0, () -> pinPad.remember(entered));
+                }
             } else if (present == null && before != null) {
                 fleet.network().died(device.address(), /* notifiesPeers= */ true); // a transport closes its links
             }

@@ -135,7 +135,7 @@ public final class TeamDay {
             case PHOTO -> ifRunning(app, database -> takePhoto(app, database.attachments()));
             case FETCH -> ifRunning(app, database -> fetchPhotos(app, database.attachments()));
             case EVICT -> ifRunning(app, database -> evict(app, database));
-            case LOG_IN -> app.logIn(pick(TeamSchema.USERS));
+            case LOG_IN -> changeUser(app, pick(TeamSchema.USERS));
             case INDEX -> createIndex();
             case OUTAGE -> cutUplink(app, random.nextLong(random.nextInt(4) == 0 ? BUSY_US : OUTAGE_US_MAX));
             case FAULT -> faults.injectOne();
@@ -143,6 +143,14 @@ public final class TeamDay {
                 restores.backUpOrRestore(
                         random.nextBoolean() ? app.device() : fleet.peers().getFirst());
             case FAILOVER -> fleet.deployment().strike();
+        }
+    }
+
+    private void changeUser(TeamApp app, String next) {
+        if (app.trySwitchTo(next)) {
+            checks.count("offline switches");
+        } else {
+            app.logIn(next);
         }
     }
 
@@ -183,7 +191,12 @@ public final class TeamDay {
                         fleet.server()
                                 .grants()
                                 .onWritten(
-                                        device.address(), login.userId(), write.key(), write.dot(), write.canGrant());
+                                        device.address(),
+                                        transaction.base().storeId(),
+                                        login.userId(),
+                                        write.key(),
+                                        write.dot(),
+                                        write.canGrant());
                     }
                     fleet.trace(device.address(), "write", login.userId() + " " + writes);
                 },

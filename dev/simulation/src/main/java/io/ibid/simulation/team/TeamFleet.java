@@ -100,6 +100,7 @@ final class TeamFleet implements Fleet {
         String user = TeamSchema.USERS.get(apps.size() % TeamSchema.USERS.size());
         TeamApp app = new TeamApp(device, user, server, this, random.split());
         device.install(app);
+        device.interceptor = () -> server.interceptorOf(device);
         apps.add(app);
     }
 
@@ -187,9 +188,7 @@ final class TeamFleet implements Fleet {
         checks.count(isServer(peer) ? "restores of the server" : "restores of devices");
         if (isServer(peer)) {
             edits.onServerRestored();
-            server.authors().onServerRestored();
-        } else {
-            server.authors().onDeviceRestored(peer.address());
+            server.onRestored();
         }
     }
 
@@ -228,7 +227,14 @@ final class TeamFleet implements Fleet {
         for (DocumentKey key : TeamSchema.ALL) {
             Dot dot = transaction.dotOf(key);
             if (dot != null) {
-                server.grants().onWritten("backend", GrantOracle.BACKEND, key, dot, /* canGrant= */ true);
+                server.grants()
+                        .onWritten(
+                                "backend",
+                                transaction.base().storeId(),
+                                GrantOracle.BACKEND,
+                                key,
+                                dot,
+                                /* canGrant= */ true);
             }
         }
     }

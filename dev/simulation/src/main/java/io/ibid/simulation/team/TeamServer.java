@@ -11,6 +11,7 @@ import io.ibid.core.membership.SetsUnavailableException;
 import io.ibid.core.removal.LoginOnDevice;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Ablation;
@@ -25,6 +26,7 @@ import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.oracle.MessageLog;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -64,6 +66,9 @@ final class TeamServer {
     /** The dialling end of the connection that is being made. */
     private DeviceEnd dialling = new DeviceEnd();
 
+    /** The newest connection of each device to the server. */
+    private final Map<String, DeviceEnd> uplinks = new HashMap<>();
+
     private UnaryOperator<Message> planted = UnaryOperator.identity();
 
     /** @param committedUs the virtual time of each commit */
@@ -72,6 +77,12 @@ final class TeamServer {
     /** Holds the user that a connection's HELLO has named; before that, a user without rights. */
     private static final class DeviceEnd {
         private String user = "";
+
+        /** Null before HELLO. */
+        private @Nullable StoreId store;
+
+        /** Set once a lane has reused a piece. Only the device can decode the entries that follow it. */
+        private @Nullable RemovalOracle checkedOnArrival;
 
         /** Null on a connection between neighbours. */
         private ContinuityOracle.@Nullable Uplink uplink;
@@ -112,6 +123,11 @@ final class TeamServer {
                 device.address(), first -> new ContinuityOracle(device, fleet.time(), history, checks));
     }
 
+    void onRestored() {
+        authors.onServerRestored();
+        history.onRestored();
+    }
+
     void onClockJumped() {
         if (newest != null) {
             clocks.read(newest.database());
@@ -150,8 +166,14 @@ final class TeamServer {
         StoreId store = request.get("storeId") instanceof Value.Text(String hex)
                 ? StoreId.of(HexFormat.of().parseHex(hex))
                 : null;
-        new LoginOnDevice(device.peerKey(), store, login.grant(), template, /* clockAheadMs= */ 0)
-                .record(database.writer(), database::published, () -> done.accept(login));
+        if (store != null) {
+            authors.onNamed(device.address(), store);
+        }
+        database.sync()
+                .loginRecorder()
+                .record(
+                        new LoginOnDevice(device.peerKey(), store, login.grant(), template, /* clockAheadMs= */ 0),
+                        () -> done.accept(login));
     }
 
     /** Returns null if the device cannot reach the server, or if the sets are unavailable. */
@@ -209,6 +231,7 @@ final class TeamServer {
             DeviceEnd device = new DeviceEnd();
             dialling = device;
             if (end.to().equals(address())) {
+                uplinks.put(end.from(), device);
                 device.uplink = Objects.requireNonNull(continuityByAddress.get(end.from()))
                         .onConnected(Objects.requireNonNull(newest).committedUs());
             }
@@ -222,6 +245,8 @@ final class TeamServer {
                         && hello.credential().length > 0) {
                     authors.onClockRead(HybridClock.milliseconds(hello.hlc()));
                     authors.onClockRead(wallMs());
+                    device.store = hello.storeId();
+                    authors.onNamed(end.from(), hello.storeId());
                     device.user = DecodedGrants.of(hello.credential()).userId();
                 } else if (message instanceof Message.Chunk chunk && !end.to().equals(address())) {
                     chunk.entries()
@@ -236,11 +261,12 @@ final class TeamServer {
                     trace(end, message);
                     Objects.requireNonNull(device.uplink).onServerSent(message);
                     if (message instanceof Message.Chunk chunk) {
+                        removals.catchUp();
                         chunk.entries().forEach(entry -> removals.onSent(device.user, entry));
                     } else if (message instanceof Message.Ack) {
-                        authors.onSynced(end.to());
+                        authors.onSynced(end.to(), Objects.requireNonNull(device.store));
                     } else if (message instanceof Message.Reuse) {
-                        checks.count("M1 exempt lanes");
+                        device.checkedOnArrival = removals;
                     }
                 })
                 .andThen(frame -> removals.onSent(device.user, frame));
@@ -267,6 +293,26 @@ final class TeamServer {
     /** Returns an interceptor for one database of the server. */
     Interceptor interceptor() {
         return acceptance.interceptor(planted);
+    }
+
+    /** Returns an interceptor for one process of a device. */
+    Interceptor interceptorOf(SimulatedPeer device) {
+        IdentityHashMap<SessionContext, DeviceEnd> ends = new IdentityHashMap<>();
+        return new Interceptor() {
+            @Override
+            public Message inbound(SessionContext session, Message message) {
+                if (message instanceof Message.Hello hello && hello.isServer()) {
+                    ends.put(session, Objects.requireNonNull(uplinks.get(device.address())));
+                }
+                DeviceEnd end = ends.get(session);
+                RemovalOracle removals = end == null ? null : end.checkedOnArrival;
+                if (end != null && removals != null && message instanceof Message.Chunk chunk) {
+                    checks.count("M1 chunks of resumed lanes");
+                    chunk.entries().forEach(entry -> removals.onSent(end.user, entry));
+                }
+                return message;
+            }
+        };
     }
 
     void plant(UnaryOperator<Message> fault) {

@@ -14,6 +14,7 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedApp;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.machine.SimulatedPinPad;
 import io.ibid.simulation.machine.Simulation;
 import io.ibid.simulation.oracle.Guarantees;
 import io.ibid.simulation.oracle.Oracle;
@@ -107,6 +108,7 @@ public final class ShopDay {
         for (SimulatedPeer device : devices()) {
             SimulatedApp app = new SimulatedApp(
                     random.split(),
+                    SimulatedPinPad.isOn(device),
                     grant -> onLogin(device, userOf(grant)),
                     grant -> issue(device, userOf(grant), random.nextBoolean()));
             apps.put(device.number(), app);
@@ -158,8 +160,7 @@ public final class ShopDay {
             logIn(peer, new User(pick(USERS), anyRights()), false);
         } else {
             switch (action) {
-                case CHANGE_USER ->
-                    logIn(peer, new User(USERS.get(1 - USERS.indexOf(user.name())), anyRights()), false);
+                case CHANGE_USER -> changeUser(peer, user);
                 case CHANGE_RIGHTS -> logIn(peer, new User(user.name(), anyRights()), false);
                 case RENEW, REVOKE -> logIn(peer, user, random.nextBoolean());
                 case LOG_OUT -> logOut(peer);
@@ -196,6 +197,14 @@ public final class ShopDay {
     private void collectGarbage(SimulatedPeer device, Database database) {
         simulation.trace(device.address(), "collect", "");
         photos.forEach(database.attachments()::discard);
+    }
+
+    private void changeUser(SimulatedPeer device, User present) {
+        if (appOf(device).trySwitchBack()) {
+            simulation.trace(device.address(), "switch", "from " + present);
+        } else {
+            logIn(device, new User(USERS.get(1 - USERS.indexOf(present.name())), anyRights()), false);
+        }
     }
 
     /** Begins a login. The device keeps its former user until the login has succeeded. */

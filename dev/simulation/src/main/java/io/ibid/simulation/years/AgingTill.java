@@ -41,7 +41,8 @@ final class AgingTill {
         this.shop = shop;
         metered = new MeteredPeer(time, network, number);
         random = new SplittableRandom(-number);
-        app = new SimulatedApp(random.split(), grant -> network.renewed(address()), grant -> grant);
+        app = new SimulatedApp(
+                random.split(), /* hasPinPad= */ false, grant -> network.renewed(address()), grant -> grant);
         metered.peer().install(app);
         metered.peer().requiresLogins = true;
         String own = "[\"_id.shop == '" + shop + "'\"]";

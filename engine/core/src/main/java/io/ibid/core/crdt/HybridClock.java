@@ -68,12 +68,17 @@ public final class HybridClock {
      * clock was last corrected.
      */
     public long tick(long wallMs) {
+        return tick(wallMs, UserMark.NONE);
+    }
+
+    /** As {@link #tick(long)}, but returns a time with the mark. */
+    public long tick(long wallMs, UserMark mark) {
         if (isFarAhead(last, wallMs)) {
             // If the wrong date has issued no time, the lease is still right.
             ceiling = isFarAhead(ceiling, wallMs) ? at(wallMs) : ceiling;
             last = ceiling;
         }
-        last = max(successor(last), at(wallMs));
+        last = mark.roundUp(max(successor(last), at(wallMs)));
         if (StoreThreshold.CLOCK_LEASE_MS.observe(Long.compareUnsigned(last, ceiling) >= 0)) {
             ceiling = leaseAfter(last);
         }

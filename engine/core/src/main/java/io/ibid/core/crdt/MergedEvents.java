@@ -106,7 +106,7 @@ public final class MergedEvents {
     }
 
     /** Returns whether a statement has written the event, and the store lacked it before the merge. */
-    public boolean isNew(Dot event) {
+    private boolean isNew(Dot event) {
         return isOfStatement(event) && !known.covers(event);
     }
 

@@ -1,5 +1,7 @@
 package io.ibid.core.removal;
 
+import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.crdt.UserMark;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.platform.Hex;
 import io.ibid.core.store.record.StoreId;
@@ -143,16 +145,22 @@ record DeviceHistory(List<KnownStore> stores, List<RecordedLogin> logins, long e
         return author;
     }
 
-    /** Returns the user's newest login, or null if the user had not yet logged in at this time of the device's clock. */
+    /**
+     * Returns the newest login of the user who has written at this time of the device's clock, or null if that user is
+     * unknown. The users can switch offline, so the times of their logins decide only if no mark does.
+     */
     @Nullable
-    RecordedLogin loginOf(String user, long deviceMs) {
-        RecordedLogin newest = null;
+    RecordedLogin authorOf(long hlc) {
+        RecordedLogin marked = null;
         for (RecordedLogin login : logins) {
-            if (login.user.equals(user) && (newest != null || login.firstMs + login.clockAheadMs <= deviceMs)) {
-                newest = login;
+            if (logins.size() > 1 && UserMark.of(login.user).isOn(hlc)) {
+                if (marked != null && !marked.user.equals(login.user)) {
+                    return authorAt(HybridClock.milliseconds(hlc));
+                }
+                marked = login;
             }
         }
-        return newest;
+        return marked == null ? authorAt(HybridClock.milliseconds(hlc)) : marked;
     }
 
     Value.Binary encode() {

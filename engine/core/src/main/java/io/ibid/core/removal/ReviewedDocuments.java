@@ -6,13 +6,10 @@ import io.ibid.core.crdt.Mistake;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.removal.UnitAuthors.AuthorLogin;
-import io.ibid.core.removal.UnitAuthors.SignerClaim;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.threshold.StoreThreshold;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,7 +36,7 @@ final class ReviewedDocuments {
     private long recordBytes;
     private @Nullable MergedDocument last;
 
-    private record MergedDocument(DocumentKey key, MergedEvents events, List<SignerClaim> claims) {}
+    private record MergedDocument(DocumentKey key, MergedEvents events) {}
 
     /**
      * @param positions those of each document's accepted deltas
@@ -73,23 +70,14 @@ final class ReviewedDocuments {
             List<IncomingUnit.Staged> accepted = Objects.requireNonNull(positions.get(key)).stream()
                     .map(deltas::again)
                     .toList();
-            List<SignerClaim> claims = new ArrayList<>(0);
-            for (IncomingUnit.Staged entry : accepted) {
-                VersionSignature signature = entry.signature();
-                if (signature != null && signature.isOfDevice()) {
-                    claims.add(new SignerClaim(signature.signerId(), entry.vv()));
-                }
-            }
-            last = new MergedDocument(key, merge.apply(accepted), claims);
+            last = new MergedDocument(key, merge.apply(accepted));
         }
         return last;
     }
 
     @Nullable
     AuthorLogin authorOf(DocumentKey key, Dot event) {
-        MergedDocument document = load(key);
-        return authors.of(
-                event, document.events.merged().vv(), document.events.isNew(event) ? document.claims : List.of());
+        return authors.of(event, merged(key).merged().vv());
     }
 
     /** Returns the document as sets would see it without these users' changes; null if it is absent or a husk. */

@@ -4,6 +4,7 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.WritePermit;
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.core.membership.SetsUnavailableException;
@@ -12,14 +13,14 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.VersionSignature;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
  * What the signers of one unit may write at a server, although they have no session. The values in a permit may be
- * outdated, so the server evaluates the sets of the login that it has recorded. Confined to the holder of the write
- * lock, for one decision.
+ * outdated, so the server evaluates the sets of the login that it has recorded. Confined to one thread and one state.
  */
 public final class SignerRights {
     private static final Logger log = Logs.of(SignerRights.class);
@@ -47,7 +48,8 @@ public final class SignerRights {
             return covers(login.permissions(), key);
         }
         RecordedRights recorded = bySigner.computeIfAbsent(
-                VersionSignature.signerIdOf(permit.device(), login.userId()), first -> evaluate(permit, head));
+                VersionSignature.signerIdOf(permit.device(), login.userId()),
+                first -> evaluate(permit.device(), login.userId(), head));
         // The recorded login may have expired or been revoked, so it must not widen the permit of another login.
         return covers(recorded.present, key)
                 && (recorded.loginMs == login.issuedAtMs() || covers(login.permissions(), key));
@@ -57,9 +59,14 @@ public final class SignerRights {
         return rights.mayWrite(key.collection(), key.id());
     }
 
-    private RecordedRights evaluate(WritePermit permit, Published head) {
-        String user = permit.login().userId();
-        RecordedLogin login = LoginLedger.history(head, permit.device()).logins().reversed().stream()
+    /** Returns the rights of the user's last recorded login on the device, unless it has no sets or they are unavailable. */
+    public Optional<Permissions> presentRightsOf(PeerKey device, String user, Published state) {
+        RecordedRights recorded = evaluate(device, user, state);
+        return recorded.equals(RecordedRights.NONE) ? Optional.empty() : Optional.of(recorded.present);
+    }
+
+    private RecordedRights evaluate(PeerKey device, String user, Published head) {
+        RecordedLogin login = LoginLedger.history(head, device).logins().reversed().stream()
                 .filter(recorded -> recorded.user().equals(user))
                 .findFirst()
                 .orElse(null);
@@ -74,7 +81,10 @@ public final class SignerRights {
                     .full();
             return new RecordedRights(present, login.lastMs());
         } catch (SetsUnavailableException failure) {
-            log.warn("Refusing the changes that user {} has signed: {}", user, failure.getMessage());
+            log.warn(
+                    "The rights of user {} are unknown, so changes with that user's signature are refused: {}",
+                    user,
+                    failure.getMessage());
             return RecordedRights.NONE;
         }
     }

@@ -3,14 +3,11 @@ package io.ibid.core.removal;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Dot;
-import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.removal.AuthorIndex.DeviceAuthor;
 import io.ibid.core.removal.DeviceHistory.RecordedLogin;
 import io.ibid.core.store.read.Published;
-import io.ibid.core.store.record.VersionSignature;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -29,20 +26,7 @@ final class UnitAuthors {
     private final Map<Actor, Optional<DeviceAuthor>> authors = new TreeMap<>();
 
     private final Set<Actor> withDerivedSuccessors = new TreeSet<>();
-    private final Map<PeerKey, KnownDevice> devices = new TreeMap<>();
-
-    /** @param users by {@link VersionSignature#signerIdOf} */
-    private record KnownDevice(DeviceHistory history, Map<Long, String> users) {}
-
-    /**
-     * The version of an accepted delta, and the signer that it names. The signature need not count, since that of a
-     * removed user does not. Its sender then may write the document, and could forge the actors as well.
-     */
-    record SignerClaim(long signerId, VersionVector version) {
-        boolean isBefore(SignerClaim other) {
-            return version.isAtMost(other.version) && !version.equals(other.version);
-        }
-    }
+    private final Map<PeerKey, DeviceHistory> devices = new TreeMap<>();
 
     record AuthorLogin(PeerKey device, RecordedLogin login) {}
 
@@ -51,12 +35,9 @@ final class UnitAuthors {
         this.index = index;
     }
 
-    /**
-     * Returns null if the author is unknown. The users of a device can switch offline, so the times of their logins decide
-     * only if none of them has signed the event.
-     */
+    /** Returns null if the author is unknown. */
     @Nullable
-    AuthorLogin of(Dot event, VersionVector document, List<SignerClaim> claims) {
+    AuthorLogin of(Dot event, VersionVector document) {
         DeviceAuthor author = find(event.actor());
         while (author == null && tryDeriveSuccessors(document)) {
             author = find(event.actor());
@@ -64,32 +45,9 @@ final class UnitAuthors {
         if (author == null) {
             return null;
         }
-        KnownDevice device = devices.computeIfAbsent(author.device(), this::load);
-        long deviceMs = HybridClock.milliseconds(event.hlc());
-        String signer = firstSignerOf(event, device, claims);
-        RecordedLogin signed = signer == null ? null : device.history.loginOf(signer, deviceMs);
-        RecordedLogin login = signed == null ? device.history.authorAt(deviceMs) : signed;
+        RecordedLogin login = devices.computeIfAbsent(author.device(), device -> LoginLedger.history(state, device))
+                .authorOf(event.hlc());
         return login == null ? null : new AuthorLogin(author.device(), login);
-    }
-
-    private KnownDevice load(PeerKey device) {
-        DeviceHistory history = LoginLedger.history(state, device);
-        Map<Long, String> users = new TreeMap<>();
-        history.logins().forEach(login -> users.put(VersionSignature.signerIdOf(device, login.user()), login.user()));
-        return new KnownDevice(history, users);
-    }
-
-    /** Returns the device's user who has signed the earliest version with the event, which later users' versions repeat. */
-    private static @Nullable String firstSignerOf(Dot event, KnownDevice device, List<SignerClaim> claims) {
-        SignerClaim first = null;
-        for (SignerClaim claim : claims) {
-            if (device.users.containsKey(claim.signerId)
-                    && claim.version.covers(event)
-                    && (first == null || claim.isBefore(first))) {
-                first = claim;
-            }
-        }
-        return first == null ? null : device.users.get(first.signerId);
     }
 
     private @Nullable DeviceAuthor find(Actor actor) {

@@ -21,6 +21,7 @@ import io.ibid.core.relay.FormerSigners;
 import io.ibid.core.relay.KnownPermits;
 import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.relay.VersionVerifier;
+import io.ibid.core.removal.LoginRecorder;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.LocalState;
@@ -344,6 +345,10 @@ public final class SyncEngine {
         }
     }
 
+    public LoginRecorder loginRecorder() {
+        return sessions.loginRecorder();
+    }
+
     /** Sets where new sessions look up whether the remote peer's grant is revoked. */
     public void setRevocations(Revocation.Lookup revocations) {
         sessions.setRevocations(revocations);
@@ -567,6 +572,7 @@ public final class SyncEngine {
                 host.access().login().grant(),
                 host.access().ownPermissions(),
                 host.access().login().sets(),
+                sessions.rightsInquiry().areOwnRightsOutdated(),
                 host.access().scopes(),
                 host.subscriptions().queries(),
                 List.copyOf(neighbours),

@@ -65,35 +65,15 @@ final class DataCheck {
         }
     }
 
-    /** Only a session with the server updates the sets, and a device cannot evaluate them itself. */
+    /** Only a session with the server updates the sets. */
     private void checkAgeOfRights() {
-        List<Neighbour> neighbours = facts.sync().neighbours();
-        if (facts.sync().sets() == null
-                || neighbours.isEmpty()
-                || neighbours.stream().anyMatch(Neighbour::actsAsServer)) {
-            return;
-        }
-        Permissions own = facts.sync().ownPermissions();
-        boolean isMemberOfNothing = own.members().bySet().isEmpty()
-                && facts.sync().subscriptions().stream()
-                        .anyMatch(query -> own.read().namesSets(query.collection()));
-        boolean isRefused = neighbours.stream()
-                .flatMap(neighbour -> Stream.of(
-                        neighbour.setAside().outgoing(), neighbour.setAside().incoming()))
-                .flatMap(list -> list.documents().entrySet().stream())
-                .filter(listed -> listed.getValue().reason() == SetAsideReason.PERMISSION)
-                .map(Map.Entry::getKey)
-                .anyMatch(key -> own.write().namesSets(key.collection()) && !own.mayWrite(key.collection(), key.id()));
-        if (isMemberOfNothing || isRefused) {
+        if (facts.sync().areRightsOutdated()) {
             findings.add(
                     new Finding(
                             Cause.RIGHTS_OUTDATED,
-                            "By the rights that this device last got from its server, the user "
+                            "The memberships of the user "
                                     + quoted(facts.sync().grant().userId())
-                                    + (isMemberOfNothing
-                                            ? " has no membership."
-                                            : " lacks a membership for a document that is refused.")
-                                    + " A membership that was added since then has no effect here, because the device reaches only other devices."));
+                                    + " have changed at the server. That has no effect here, because this device reaches only other devices."));
         }
     }
 

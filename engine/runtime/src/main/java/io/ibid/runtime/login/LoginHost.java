@@ -11,6 +11,7 @@ import java.util.function.UnaryOperator;
  * @param reader reads the certificate and the grant of a login
  * @param offload runs the calls of the store, the signer and the reader. Statements must not occupy it, because a
  *     statement may wait for a logout
+ * @param secretIterations the cost of hashing the secret of a remembered login
  */
 public record LoginHost(
         String peerKey,
@@ -18,4 +19,15 @@ public record LoginHost(
         LoginCredential.Reader reader,
         LoginStore store,
         LoginHttp http,
-        Offload offload) {}
+        Offload offload,
+        long secretIterations) {
+    public LoginHost(
+            String peerKey,
+            UnaryOperator<byte[]> signer,
+            LoginCredential.Reader reader,
+            LoginStore store,
+            LoginHttp http,
+            Offload offload) {
+        this(peerKey, signer, reader, store, http, offload, SecretVerifier.ITERATIONS);
+    }
+}

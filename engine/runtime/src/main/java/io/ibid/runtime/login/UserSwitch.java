@@ -41,7 +41,8 @@ final class UserSwitch {
             byte[] salt = new byte[SALT_BYTES];
             context.randomness().fill(salt);
             List<SecretVerifier> computed = new ArrayList<>(1);
-            Runnable hash = () -> computed.add(SecretVerifier.of(secret, Hex.format(salt), SecretVerifier.ITERATIONS));
+            Runnable hash = () -> computed.add(
+                    SecretVerifier.of(secret, Hex.format(salt), context.host().secretIterations()));
             context.host().offload().run(hash, thrown -> {
                 if (thrown == null) {
                     store(user, computed.getFirst(), done);

@@ -286,7 +286,7 @@ public final class DeviceCredentials {
         try {
             database.localState().awaitDurable(done -> {
                 try {
-                    login.record(core.writer(), core::published, () -> done.accept(null));
+                    core.sync().loginRecorder().record(login, () -> done.accept(null));
                 } catch (IbidException unreadable) {
                     done.accept(unreadable);
                 }

@@ -119,7 +119,7 @@ final class CrewRolesTest {
     }
 
     @Test
-    void a_tablet_behind_a_relay_says_that_its_rights_may_be_outdated() throws IOException {
+    void a_tablet_behind_a_relay_says_that_its_rights_have_changed() throws IOException {
         provider.replies(
                 200, LOGIN.replace("USER", "dan").replace("'orders': ['true']", "'orders': ['_id.user IN {{me}}']"));
         Ditto dan = ShopFixture.till(folder.resolve("dan"), ShopFixture.url(server));
@@ -133,7 +133,7 @@ final class CrewRolesTest {
 
         Wait.untilAsserted(() -> assertThat(
                         rows(dan, "SELECT * FROM system:sync_diagnosis").toString())
-                .contains("rights_outdated", "has no membership", "Connect this device to the server itself"));
+                .contains("rights_outdated", "have changed at the server", "Connect this device to the server itself"));
     }
 
     @Test

@@ -88,6 +88,11 @@ public interface Target {
         return false;
     }
 
+    /** Whether {@link #giveUp} would also discard changes of other devices that no server is known to have. */
+    default boolean isMergedWithCarried(String collection, DocumentId id, @Nullable String userId) {
+        return false;
+    }
+
     /** Discards the changes of other devices that this one carries in an evicted document. Returns whether it had any. */
     default boolean giveUpCarried(String collection, DocumentId id) {
         return false;

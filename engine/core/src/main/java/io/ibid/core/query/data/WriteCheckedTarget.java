@@ -98,6 +98,11 @@ public class WriteCheckedTarget implements Target {
     }
 
     @Override
+    public boolean isMergedWithCarried(String collection, DocumentId id, @Nullable String userId) {
+        return target.isMergedWithCarried(collection, id, userId);
+    }
+
+    @Override
     public boolean giveUpCarried(String collection, DocumentId id) {
         return target.giveUpCarried(collection, id);
     }

@@ -46,6 +46,15 @@ final class OtherUsersWork {
         }
     }
 
+    static IbidException mergedWithCarried(Value.Struct row) {
+        return new IbidException(
+                ErrorCode.QUERY_EXECUTION,
+                "Cannot give up the work on document " + Json.write(row.get("document_id")) + " in "
+                        + Json.write(row.get("collection"))
+                        + ": it is merged with changes of other devices that no server is known to have. Sync with the"
+                        + " server first, or begin the statement with /*+ {\"#discard_carried\": true} */ to discard those too");
+    }
+
     /** Whether a DELETE means the carried work of other devices too. One that gives up the user's work must spare it. */
     static boolean asksForCarried(Access selection) {
         return FieldUse.of(0, conditionsOf(selection)).paths().contains(Path.of(SystemTarget.CARRIED));

@@ -124,8 +124,12 @@ final class RemoveRun {
             return OtherUsersWork.asksForCarried(remove.rows().access()) && target.giveUpCarried(name, id);
         }
         String user = work.get("user_id") instanceof Value.Text(String text) ? text : null;
-        return work.get("attachment_id") instanceof Value.Text(String content)
-                ? target.giveUpContent(name, id, user, content)
-                : target.giveUp(name, id, user);
+        if (work.get("attachment_id") instanceof Value.Text(String content)) {
+            return target.giveUpContent(name, id, user, content);
+        }
+        if (!remove.discardsCarried() && target.isMergedWithCarried(name, id, user)) {
+            throw OtherUsersWork.mergedWithCarried(work);
+        }
+        return target.giveUp(name, id, user);
     }
 }

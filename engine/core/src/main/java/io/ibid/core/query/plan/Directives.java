@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param joinsMax the most joins of the statement
  * @param profile whether the statement also returns its profile
  * @param undeclared whether the term ignores the schema
+ * @param discardCarried whether giving work up may also discard the changes of other devices that are merged with it
  * @param husks whether the statement reads husks instead of documents
  * @param indexes the only indexes that may be used, which are then preferred to a scan; empty for none, and null for
  *     any
@@ -30,11 +31,12 @@ public record Directives(
         boolean profile,
         boolean undeclared,
         boolean restartCounters,
+        boolean discardCarried,
         boolean husks,
         @Nullable List<String> indexes) {
 
     public static final Directives NONE =
-            new Directives(true, false, 0, 5, 256, 64, 10, false, false, false, false, null);
+            new Directives(true, false, 0, 5, 256, 64, 10, false, false, false, false, false, null);
 
     public Directives withIndexes(List<String> names) {
         return new Directives(
@@ -48,6 +50,7 @@ public record Directives(
                 profile,
                 undeclared,
                 restartCounters,
+                discardCarried,
                 husks,
                 names.stream().filter(name -> !name.isEmpty()).toList());
     }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class DirectiveReader {
     private static final List<String> NAMES = List.of(
             "#disable_index_scan",
+            "#discard_carried",
             "#husks",
             "#index",
             "#intersects",
@@ -158,6 +159,7 @@ public final class DirectiveReader {
         boolean profile = d.profile();
         boolean undeclared = d.undeclared();
         boolean restartCounters = d.restartCounters();
+        boolean discardCarried = d.discardCarried();
         boolean husks = d.husks();
         List<String> indexes = d.indexes();
         switch (name) {
@@ -166,6 +168,7 @@ public final class DirectiveReader {
             case "#profile" -> profile = bool(name, value);
             case "#undeclared" -> undeclared = bool(name, value);
             case "#restart_counters" -> restartCounters = bool(name, value);
+            case "#discard_carried" -> discardCarried = bool(name, value);
             case "#husks" -> husks = bool(name, value);
             case "#intersects" -> intersects = number(name, value);
             case "#max_scans" -> scansMax = number(name, value);
@@ -186,6 +189,7 @@ public final class DirectiveReader {
                 profile,
                 undeclared,
                 restartCounters,
+                discardCarried,
                 husks,
                 indexes);
     }

@@ -304,7 +304,13 @@ final class MutationPlanner {
         Selection rows = rows(target, binder, remove.where(), remove.range(), use, new TreeSet<>(), directives);
         SelectionRisks risks = new RiskFinder(preparation, List.of(target))
                 .finish(remove.where(), remove.range(), nullTestsOf(remove.where(), binder, nullTests));
-        return new Program.Remove(target, remove.evict(), rows, risks, returning(remove.returning(), target));
+        return new Program.Remove(
+                target,
+                remove.evict(),
+                directives.discardCarried(),
+                rows,
+                risks,
+                returning(remove.returning(), target));
     }
 
     /** Returns the selection of the rows that a mutation applies to. */

@@ -117,9 +117,11 @@ public sealed interface Program {
     record Remove(
             Term target,
             boolean evict,
+            boolean discardsCarried,
             Selection rows,
             SelectionRisks risks,
-            @Nullable Plan returning) implements Program {}
+            @Nullable Plan returning)
+            implements Program {}
 
     /** {@code ALTER SYSTEM SET}; the value is null for DEFAULT. */
     record SetParameter(int at, String name, @Nullable Compiled value) implements Program {}

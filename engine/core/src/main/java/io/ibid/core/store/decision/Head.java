@@ -2,6 +2,7 @@ package io.ibid.core.store.decision;
 
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.crdt.UserMark;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
@@ -301,7 +302,11 @@ public final class Head {
 
     /** Advances the clock, and returns the time for a transaction. */
     long tick() {
-        return clock.tick(wallMs());
+        return tick(UserMark.NONE);
+    }
+
+    long tick(UserMark mark) {
+        return clock.tick(wallMs(), mark);
     }
 
     /** Advances the clock to a time from a document. Returns false if that time is too far ahead. */

@@ -8,6 +8,7 @@ import io.ibid.core.store.hidden.Custody;
 import io.ibid.core.store.hidden.DeliveryStatus;
 import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.hidden.Keeper;
+import io.ibid.core.store.hidden.ServerReceipt;
 import io.ibid.core.store.hidden.Suspension;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
@@ -118,14 +119,10 @@ final class Retainer {
     /**
      * Returns the copy to carry of a stored document that leaves no copy of the present user, joined with any that is
      * carried already; null if none is needed.
-     *
-     * @param isByLogin whether a login evicts the document, and not the app
      */
     @Nullable
-    Document carriedCopyOf(Record record, boolean isByLogin) {
-        if (retention.documentsMax() == 0
-                || !(own.isUndelivered(record)
-                        || (isByLogin ? custody.mustCarryHidden(record) : custody.mustCarry(record)))) {
+    Document carriedCopyOf(Record record) {
+        if (retention.documentsMax() == 0 || !(own.isUndelivered(record) || custody.mustCarry(record))) {
             return null;
         }
         Record earlier =
@@ -299,6 +296,27 @@ final class Retainer {
                         .mapToInt(LoginTable.User::number)
                         .findAny()
                         .orElse(-1);
+    }
+
+    /** Whether giving up the user's work on the document would discard changes of other devices that no server has. */
+    boolean isMergedWithUnconfirmed(Pending pending, int user) {
+        ServerReceipt receipt = retention.delivery().receiptOf(pending.key);
+        if (user == presentUser()
+                && pending.base != null
+                && isStoredUndelivered(pending)
+                && custody.hasUnconfirmedChangesOfOthers(pending.base, receipt)) {
+            return true;
+        }
+        Record copy = user < 0 ? null : stored.get(user, pending.key);
+        if (copy == null) {
+            return false;
+        }
+        // Acknowledgements pass a copy while its user is away, and only the present user's is listed as refused.
+        Suspension suspension = stored.suspension(user, pending.key);
+        if (suspension != null && (user != presentUser() || !isRefused(pending))) {
+            receipt = receipt.limitedTo(suspension.after());
+        }
+        return custody.hasUnconfirmedChangesOfOthers(copy, receipt);
     }
 
     /** Drops the user's stored copy. Returns whether there was one. */

@@ -14,6 +14,7 @@ import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.LocalSeed;
 import io.ibid.core.crdt.ManyWriters;
 import io.ibid.core.crdt.Node;
+import io.ibid.core.crdt.UserMark;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -34,6 +35,7 @@ import io.ibid.core.store.hidden.Keeper;
 import io.ibid.core.store.hidden.KeptEviction;
 import io.ibid.core.store.hidden.Suspension;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.LossTable;
 import io.ibid.core.store.image.PurgeRecords;
 import io.ibid.core.store.image.ReferenceTrust;
@@ -117,6 +119,9 @@ public final class Transaction implements Target {
     private long nextEpoch;
 
     private long hlc;
+    /** Read together with {@link #hlc}. */
+    private UserMark mark = UserMark.NONE;
+
     private boolean sealed;
 
     Transaction(Head head, WriteSettings settings) {
@@ -578,16 +583,16 @@ public final class Transaction implements Target {
                     evicted == null ? null : evicted.keep());
         } else if (evicted == null && pending.base != null) {
             Stub stub = stubAfterEviction(pending.stub(), pending.base);
-            evicted = new Change.Evict(
-                    pending.key,
-                    stub,
-                    null,
-                    carried(pending, /* isByLogin= */ false),
-                    keeper.ofEvicted(pending.base, stub));
+            evicted = new Change.Evict(pending.key, stub, null, carried(pending), keeper.ofEvicted(pending.base, stub));
         }
         pending.evict(evicted);
         pendings.written(pending.encodedBytes());
         return true;
+    }
+
+    @Override
+    public boolean isMergedWithCarried(String collection, DocumentId id, @Nullable String userId) {
+        return retainer.isMergedWithUnconfirmed(load(new DocumentKey(collection, id)), retainer.user(userId));
     }
 
     @Override
@@ -615,11 +620,11 @@ public final class Transaction implements Target {
         if (evicted != null) {
             return evicted.carried();
         }
-        return retainer.isStoredUndelivered(pending) ? null : carried(pending, /* isByLogin= */ false);
+        return retainer.isStoredUndelivered(pending) ? null : carried(pending);
     }
 
-    private @Nullable Edited carried(Pending pending, boolean isByLogin) {
-        Document copy = pending.base == null ? null : retainer.carriedCopyOf(pending.base, isByLogin);
+    private @Nullable Edited carried(Pending pending) {
+        Document copy = pending.base == null ? null : retainer.carriedCopyOf(pending.base);
         return copy == null ? null : retained(pending, copy);
     }
 
@@ -680,7 +685,7 @@ public final class Transaction implements Target {
                     retainer.suspension(key, Math.max(record.commit(), earlier == null ? 0 : earlier.commit()), true));
         }
         if (copy == null) {
-            evictStored(pending, null, carried(pending, /* isByLogin= */ true), keeper.ofStored(record));
+            evictStored(pending, null, carried(pending), keeper.ofStored(record));
         } else {
             evictStored(pending, copy, null, null);
         }
@@ -772,7 +777,8 @@ public final class Transaction implements Target {
             if (LocalSeed.is(vv)) {
                 throw new AssertionError("a write builds on the local seed " + pending.key + ", which would then sync");
             }
-            long time = HybridClock.timeFor(vv.isEmpty() ? removedEvents(pending) : vv, tick());
+            long earliest = HybridClock.timeFor(vv.isEmpty() ? removedEvents(pending) : vv, tick());
+            long time = mark.roundUp(earliest);
             if (time != hlc && head.adopt(time)) {
                 hlc = time;
             }
@@ -817,7 +823,8 @@ public final class Transaction implements Target {
 
     private long tick() {
         if (hlc == 0) {
-            hlc = head.tick();
+            mark = head.isServer() ? UserMark.NONE : LoginTable.markOfPresentUser(image);
+            hlc = head.tick(mark);
         }
         return hlc;
     }

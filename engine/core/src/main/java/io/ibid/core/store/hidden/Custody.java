@@ -1,13 +1,14 @@
 package io.ibid.core.store.hidden;
 
-import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.CounterStarts;
+import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.HybridClock;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.FormerIdentities;
 import io.ibid.core.store.image.Image;
-import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.LossTable;
 import io.ibid.core.store.record.DocumentKey;
@@ -28,12 +29,6 @@ public final class Custody {
     private final DeliveryStatus delivery;
 
     /** Read on first use. */
-    private @Nullable Permissions permissions;
-
-    /** Read on first use. */
-    private @Nullable WriteRightsHistory rightsHistory;
-
-    /** Read on first use. */
     private @Nullable Set<DocumentKey> lostByServer;
 
     /** Derived on first use. */
@@ -44,16 +39,6 @@ public final class Custody {
         this.delivery = delivery;
     }
 
-    /** Whether no server is known to have a stored version that the app evicts. */
-    public boolean mustCarry(Record record) {
-        return mustCarry(record, this::mayWrite);
-    }
-
-    /** As {@link #mustCarry(Record)}, for an eviction by a login, whose predecessor may have sent the version. */
-    public boolean mustCarryHidden(Record record) {
-        return mustCarry(record, key -> mayWrite(key) || rightsHistory().coversLately(key));
-    }
-
     /**
      * Whether a user's copy has changes of other devices that a server may lack although it has this store's events. Those
      * events have travelled with all that the document had by then, so only later arrivals count.
@@ -62,14 +47,11 @@ public final class Custody {
         if (copy.isCarried() || Ablation.NO_CUSTODY.isOn()) {
             return false;
         }
-        if (ownActors == null) {
-            ownActors = FormerIdentities.actors(image);
-        }
         Arrivals arrivals = copy.record().document().arrivals();
         long newestOwn = 0;
         long newestOfOthers = 0;
         for (int i = 0; i < arrivals.size(); i++) {
-            if (ownActors.test(arrivals.dot(i).actor())) {
+            if (isOwn(arrivals.dot(i))) {
                 newestOwn = Math.max(newestOwn, arrivals.commit(i));
             } else if (!CounterStarts.isShared(arrivals.dot(i))) {
                 newestOfOthers = Math.max(newestOfOthers, arrivals.commit(i));
@@ -78,13 +60,43 @@ public final class Custody {
         return newestOfOthers > newestOwn;
     }
 
-    /** @param wasSent whether sync has sent the document. An acknowledgement also passes those that it withholds */
-    private boolean mustCarry(Record record, Predicate<DocumentKey> wasSent) {
+    /**
+     * Whether a version with undelivered work also has changes of other devices that no server is known to have. The two
+     * cannot be separated, because a version lacks the values that its writes have replaced.
+     */
+    public boolean hasUnconfirmedChangesOfOthers(Record record, ServerReceipt receipt) {
+        if (!appliesTo(record) || !delivery.hasHadNeighbours()) {
+            return false;
+        }
+        Arrivals arrivals = record.document().arrivals();
+        for (int i = 0; i < arrivals.size(); i++) {
+            if (arrivals.commit(i) > receipt.commit() && isOfOtherDevice(arrivals.dot(i))) {
+                return true;
+            }
+        }
+        // A document does not record the arrival of an event that is overwritten or deleted, so its time must decide.
+        VersionVector overwritten = record.vv().filter(event -> arrivals.indexOf(event) < 0 && isOfOtherDevice(event));
+        return record.commit() > receipt.commit()
+                && !overwritten.isEmpty()
+                && HybridClock.milliseconds(overwritten.maxHlc()) > receipt.wallMs();
+    }
+
+    /** Shared counter starts and INITIAL documents belong to no device. */
+    private boolean isOfOtherDevice(Dot event) {
+        return !CounterStarts.isShared(event) && !event.actor().isInitial() && !isOwn(event);
+    }
+
+    private boolean appliesTo(Record record) {
+        return delivery.endsAtServer(record.key().collection())
+                && !delivery.answersForAllAuthors()
+                && !record.isLocalSeed()
+                && !Ablation.NO_CUSTODY.isOn();
+    }
+
+    /** Whether no server is known to have a stored version that the app or a login evicts. */
+    public boolean mustCarry(Record record) {
         DocumentKey key = record.key();
-        if (!delivery.endsAtServer(key.collection())
-                || delivery.answersForAllAuthors()
-                || record.isLocalSeed()
-                || Ablation.NO_CUSTODY.isOn()) {
+        if (!appliesTo(record)) {
             return false;
         }
         ChangeValue entry = ChangeValue.of(image, record);
@@ -100,7 +112,7 @@ public final class Custody {
         // The refusal of another device's version holds back no commit, so that version would count as settled.
         return !delivery.isSettled(record, record.commit())
                 || delivery.refusal(record) != null
-                || (entry.isReceived() && !wasSent.test(key));
+                || (entry.isReceived() && !delivery.wasSentToServer(record));
     }
 
     private static boolean isSignedByServer(ChangeValue entry) {
@@ -115,17 +127,10 @@ public final class Custody {
         return lostByServer.contains(key);
     }
 
-    private boolean mayWrite(DocumentKey key) {
-        if (permissions == null) {
-            permissions = LoginTable.presentPermissions(image);
+    private boolean isOwn(Dot event) {
+        if (ownActors == null) {
+            ownActors = FormerIdentities.actors(image);
         }
-        return permissions.mayWrite(key.collection(), key.id());
-    }
-
-    private WriteRightsHistory rightsHistory() {
-        if (rightsHistory == null) {
-            rightsHistory = WriteRightsHistory.of(image);
-        }
-        return rightsHistory;
+        return ownActors.test(event.actor());
     }
 }

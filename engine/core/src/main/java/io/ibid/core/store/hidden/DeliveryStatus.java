@@ -92,6 +92,23 @@ public interface DeliveryStatus {
         return null;
     }
 
+    /**
+     * Whether a server has acknowledged the document's commit under rights that let it leave this device. Other
+     * acknowledgements pass a version of another device without getting it.
+     */
+    default boolean wasSentToServer(Record record) {
+        return true;
+    }
+
+    /** Whether the store may hold changes that have come from another device directly. */
+    default boolean hasHadNeighbours() {
+        return true;
+    }
+
+    default ServerReceipt receiptOf(DocumentKey key) {
+        return ServerReceipt.NONE;
+    }
+
     /** Whether a final recipient (see {@link #endsAt}) has a stored document's changes up to a commit. */
     boolean isSettled(Record record, long commit);
 

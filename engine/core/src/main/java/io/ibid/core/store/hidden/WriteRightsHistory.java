@@ -29,40 +29,28 @@ public final class WriteRightsHistory {
 
     private final List<Permissions> logins;
 
-    /** The present login, and the one before it. */
-    private final List<Permissions> lately;
-
-    private WriteRightsHistory(List<Permissions> logins, List<Permissions> lately) {
+    private WriteRightsHistory(List<Permissions> logins) {
         this.logins = logins;
-        this.lately = lately;
     }
 
     public static WriteRightsHistory of(Image image) {
         LoginTable.User present = LoginTable.present(image);
         List<Value> former = LoginTable.formerRights(image);
         if (present == null || former == null || hasLostValues(image)) {
-            return new WriteRightsHistory(List.of(Permissions.ALL), List.of(Permissions.ALL));
+            return new WriteRightsHistory(List.of(Permissions.ALL));
         }
         Permissions own = LoginTable.permissionsOf(image, present);
         SetMembers everHeld = own.members().plus(SetTable.former(image).members());
         List<Permissions> logins = new ArrayList<>(List.of(own.withMembers(everHeld)));
-        List<Permissions> lately = new ArrayList<>(logins);
         former.forEach(rights -> logins.add(Permissions.parse((Value.Struct) rights)));
-        lately.add(logins.getLast());
         LoginTable.formerSetRules(image)
                 .forEach(rules -> logins.add(
                         Permissions.parseWithSets((Value.Struct) rules).withMembers(everHeld)));
-        lately.add(logins.getLast());
-        return new WriteRightsHistory(logins, lately);
+        return new WriteRightsHistory(logins);
     }
 
     public boolean covers(DocumentKey key) {
         return logins.stream().anyMatch(login -> login.mayWrite(key.collection(), key.id()));
-    }
-
-    /** Whether the present login or the one before it may have written the document. */
-    boolean coversLately(DocumentKey key) {
-        return lately.stream().anyMatch(login -> login.mayWrite(key.collection(), key.id()));
     }
 
     /** Adds the present login's rules to the stored history, before another login replaces them. */

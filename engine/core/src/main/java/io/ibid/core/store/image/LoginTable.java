@@ -1,6 +1,7 @@
 package io.ibid.core.store.image;
 
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.crdt.UserMark;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -148,6 +149,12 @@ public final class LoginTable {
         return LocalStateTable.get(image.snapshot(), LOGIN, PRESENT_SINCE) instanceof Value.Int(long commit)
                 ? commit
                 : 0;
+    }
+
+    /** Returns the mark for the next writes, which only a device has whose user has replaced another one. */
+    public static UserMark markOfPresentUser(Image image) {
+        User user = LocalStateTable.get(image.snapshot(), LOGIN, PRESENT_SINCE) == null ? null : present(image);
+        return user == null || user.loggedOutAt() != LOGGED_IN ? UserMark.NONE : UserMark.of(user.id());
     }
 
     public static SidePut presentSince(long commit) {

@@ -11,6 +11,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.SetWatcher;
 import io.ibid.core.memory.MemoryUse;
+import io.ibid.core.removal.LoginRecorder;
 import io.ibid.core.storage.SnapshotExpiredException;
 import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.store.image.SidePut;
@@ -24,6 +25,7 @@ import io.ibid.core.sync.receive.ReceiverRegistry;
 import io.ibid.core.sync.send.Sender;
 import io.ibid.core.sync.session.CommitDispatcher;
 import io.ibid.core.sync.session.Interceptor;
+import io.ibid.core.sync.session.RightsInquiry;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.session.SessionHost;
 import io.ibid.core.sync.status.AddressStatus;
@@ -97,6 +99,8 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
 
     private final SortedSet<Pause> pauses = new TreeSet<>();
 
+    private final LoginRecorder loginRecorder;
+    private final RightsInquiry rightsInquiry;
     private Interceptor interceptor = Interceptor.NONE;
     private Membership.Lookup memberships = (device, grant, credential) -> null;
     private long retryIntervalMs;
@@ -109,6 +113,9 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
         this.dispatcher = new CommitDispatcher(host.access());
         this.receivers = receivers;
         this.setWatcher = setWatcher;
+        this.loginRecorder =
+                new LoginRecorder(host.writers(), host.snapshots(), host.env().timers());
+        this.rightsInquiry = new RightsInquiry(host, this::all);
         this.basePool = new BasePool(host.env().memory().of(MemoryUse.SYNC_BASES));
         this.discovered = new DiscoveredLinks(host, this);
         this.rejections = new RecentRejections(host.env().clock());
@@ -164,6 +171,16 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
         all().stream()
                 .filter(Session::followsOwnSets)
                 .forEach(older -> older.disconnect("a newer session follows the sets of the login"));
+    }
+
+    @Override
+    public LoginRecorder loginRecorder() {
+        return loginRecorder;
+    }
+
+    @Override
+    public RightsInquiry rightsInquiry() {
+        return rightsInquiry;
     }
 
     @Override

@@ -189,7 +189,8 @@ public final class Access {
                 : AcceptedSigners.SERVERS;
     }
 
-    private Permissions honouredBy(RemotePeer remote) {
+    /** Returns the part of this peer's rights that the remote peer honours. */
+    public Permissions honouredBy(RemotePeer remote) {
         return remote.publishesSets() ? own : login.grant().permissions();
     }
 

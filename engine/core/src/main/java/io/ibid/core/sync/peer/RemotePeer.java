@@ -132,6 +132,11 @@ public record RemotePeer(
         return isServer() || grant.issuedAtMs() > 0;
     }
 
+    /** Returns whether a server never requests a version that it has evicted. That came with {@link #answersHeldByQuery}. */
+    public boolean skipsEvictedDigests() {
+        return answersHeldByQuery();
+    }
+
     /** Returns whether a HELD request may name the queries that it concerns. */
     public boolean answersHeldByQuery() {
         return has(Message.Hello.HELD_BY_QUERY);

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.progress;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.env.Clock;
@@ -15,6 +16,7 @@ import io.ibid.core.store.decision.ServerLoss;
 import io.ibid.core.store.hidden.DeliveryStatus;
 import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.hidden.KeepingPolicy;
+import io.ibid.core.store.hidden.ServerReceipt;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.store.image.LoginTable;
@@ -77,6 +79,7 @@ public final class Deliveries implements DeliveryStatus {
     private final SetAsideIndex setAside;
     private final Clock clock;
     private final Writer writer;
+    private final AcknowledgedRights savedRights;
     private final Map<PeerKey, PeerAck> acks = new ConcurrentSkipListMap<>();
     private volatile SyncScopes scopes = new SyncScopes(new TreeMap<>());
     private volatile boolean areScopesSet;
@@ -94,6 +97,8 @@ public final class Deliveries implements DeliveryStatus {
 
     /** No commit after this one has left the store. It is {@link Long#MAX_VALUE} while there is a session. */
     private volatile long exposedUpTo;
+
+    private volatile boolean hasHadNeighbours;
 
     private volatile Supplier<KeepingPolicy> keeping = () -> KeepingPolicy.NONE;
     private BiConsumer<PeerKey, ServerLoss> rollbackListener = (server, loss) -> {};
@@ -124,15 +129,22 @@ public final class Deliveries implements DeliveryStatus {
      * and that our scopes let through.
      *
      * @param wanted callable by any thread
+     * @param rights our write rights, under which the peer has been offered all documents up to the commit
      */
     private record PeerAck(
-            StoreId store, boolean isServer, long commit, Predicate<Record> wanted, SyncScopes scopes, long wallMs) {
+            StoreId store,
+            boolean isServer,
+            long commit,
+            Predicate<Record> wanted,
+            SyncScopes scopes,
+            Permissions rights,
+            long wallMs) {
         boolean covers(Record record, long upTo) {
             return upTo <= commit && scopes.of(record.key().collection()).admits(isServer) && wanted.test(record);
         }
 
         PeerAck limitedTo(long upTo) {
-            return new PeerAck(store, isServer, Math.min(commit, upTo), wanted, scopes, wallMs);
+            return new PeerAck(store, isServer, Math.min(commit, upTo), wanted, scopes, rights, wallMs);
         }
     }
 
@@ -142,12 +154,17 @@ public final class Deliveries implements DeliveryStatus {
         this.clock = clock;
         this.writer = writer;
         this.setAside = setAside;
+        this.savedRights = new AcknowledgedRights(writer, opened.image());
         this.savedScopes = loadScopes(opened.image().snapshot());
         this.exposedUpTo = opened.commitId();
         List<Acknowledgement> saved = opened.acknowledgements();
         if (!saved.isEmpty() || !opened.tokens().isEmpty() || opened.retained().count() > 0) {
             expectRemotePeer();
         }
+        hasHadNeighbours = saved.stream().anyMatch(row -> !row.isServer())
+                || opened.tokens().keySet().stream()
+                        .anyMatch(sender ->
+                                saved.stream().noneMatch(row -> row.storeId().equals(sender)));
         for (Acknowledgement row : saved) {
             // The subscriptions of other peers are not stored, so only a server's acknowledgement proves anything after
             // a restart.
@@ -163,13 +180,14 @@ public final class Deliveries implements DeliveryStatus {
                                 row.commit(),
                                 any -> true,
                                 Objects.requireNonNullElse(savedScopes, scopes),
-                                clock.wallMs()));
+                                savedRights.ofStoredAcknowledgements(opened.image()),
+                                row.lastMetMs()));
             }
         }
     }
 
-    private PeerAck ack(StoreId store, boolean ofServer, long commit, Predicate<Record> wanted) {
-        return new PeerAck(store, ofServer, commit, wanted, scopes, clock.wallMs());
+    private PeerAck ack(RemotePeer remote, long commit, Predicate<Record> wanted, Permissions rights) {
+        return new PeerAck(remote.storeId(), remote.isServer(), commit, wanted, scopes, rights, clock.wallMs());
     }
 
     /** Returns a value that equals an earlier one only if the same documents count as undelivered. Any thread. */
@@ -310,22 +328,35 @@ public final class Deliveries implements DeliveryStatus {
         expectRemotePeer();
         if (remote.isServer()) {
             expectServer();
+        } else {
+            hasHadNeighbours = true;
         }
         PeerAck known = acks.get(remote.peerKey());
         if (deliversTo(remote) && (known == null || !known.store.equals(remote.storeId()))) {
             rollbacks += known == null ? 0 : 1;
-            acks.put(remote.peerKey(), ack(remote.storeId(), remote.isServer(), 0, any -> false));
+            acks.put(remote.peerKey(), ack(remote, 0, any -> false, Permissions.NONE));
         }
     }
 
     // ---- what they have acknowledged
 
-    /** @param wanted the documents that the acknowledgement covers; callable by any thread */
-    public void acknowledged(RemotePeer remote, long commit, Predicate<Record> wanted) {
-        if (deliversTo(remote)) {
-            acks.put(remote.peerKey(), ack(remote.storeId(), remote.isServer(), commit, wanted));
-            if (remote.isServer()) {
-                saveScopes();
+    /**
+     * @param wanted the documents that the acknowledgement covers; callable by any thread
+     * @param rights those that the remote peer honours now
+     * @param isCaughtUp whether nothing is left to send. Until then, new rights may have gained documents that are unsent
+     */
+    public void acknowledged(
+            RemotePeer remote, long commit, Predicate<Record> wanted, Permissions rights, boolean isCaughtUp) {
+        if (!deliversTo(remote)) {
+            return;
+        }
+        PeerAck known = acks.get(remote.peerKey());
+        boolean areKnown = known != null && known.rights.equals(rights);
+        acks.put(remote.peerKey(), ack(remote, commit, wanted, areKnown || isCaughtUp ? rights : Permissions.NONE));
+        if (remote.isServer()) {
+            saveScopes();
+            if (isCaughtUp && !areKnown) {
+                savedRights.save(rights);
             }
         }
     }
@@ -447,6 +478,37 @@ public final class Deliveries implements DeliveryStatus {
             }
         }
         return false;
+    }
+
+    @Override
+    public boolean wasSentToServer(Record record) {
+        DocumentKey key = record.key();
+        return acks.values().stream()
+                .anyMatch(ack -> ack.isServer
+                        && record.commit() <= ack.commit
+                        && ack.rights.mayWrite(key.collection(), key.id()));
+    }
+
+    @Override
+    public boolean hasHadNeighbours() {
+        return hasHadNeighbours;
+    }
+
+    @Override
+    public ServerReceipt receiptOf(DocumentKey key) {
+        long commit = settledUpTo(key);
+        long wallMs = 0;
+        for (Map.Entry<PeerKey, PeerAck> each : acks.entrySet()) {
+            PeerAck ack = each.getValue();
+            if (ack.isServer && ack.commit > 0) {
+                SetAsideList.Entry listed =
+                        setAside.outgoing(each.getKey()).documents().get(key);
+                boolean isKeptForReview = listed != null && listed.reason() == SetAsideReason.PERMISSION;
+                commit = Math.max(commit, isKeptForReview ? ack.commit : 0);
+                wallMs = Math.max(wallMs, ack.wallMs);
+            }
+        }
+        return new ServerReceipt(commit, wallMs);
     }
 
     @Override

@@ -284,12 +284,7 @@ final class ReceiveResumption {
     }
 
     private List<InterruptedLane> takeInterruptedLanes() {
-        InterruptedTransfer transfer = takeInterrupted();
-        if (transfer == null) {
-            return List.of();
-        }
-        transfer.reusable().forEach(Segment::discard); // of an older session that has ended just now
-        return transfer.withoutLanes(lane -> !Segment.areFlushed(lane.segments())).lanes().stream()
+        return context.registry().interrupted().takeLanes(context.remote(), queries.keys(context.wanted())).stream()
                 .map(InterruptedLane::withShortList)
                 .toList();
     }

@@ -225,7 +225,13 @@ public final class Receiver {
             return;
         }
         List<SubscriptionQuery> wanted = context.wanted();
-        tokens.restrictTo(queries.keys(wanted));
+        SortedSet<QueryKey> wantedKeys = queries.keys(wanted);
+        if (context.registry().interrupted().hasParked(context.sender(), wantedKeys)) {
+            // Only RESUME can name a checkpoint.
+            context.session().fail(FaultCode.BUSY, "reconnecting to resume an interrupted backfill");
+            return;
+        }
+        tokens.restrictTo(wantedKeys);
         List<SubscriptionQuery> alreadySent = queries.alreadySent(wanted);
         // Defer new queries: their backfill could finish first, and show changes before those that they
         // depend on in a query that was complete before.

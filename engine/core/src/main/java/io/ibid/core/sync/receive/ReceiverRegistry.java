@@ -90,7 +90,7 @@ public final class ReceiverRegistry {
 
     /** At startup: keeps what {@link StagingSaver} has stored as interrupted transfers. */
     public void loadSavedTransfers(Published opened, BackfillCounts counts) {
-        SavedTransfers.load(staging, opened, counts).forEach(interrupted::keep);
+        SavedTransfers.load(staging, opened, counts).forEach(interrupted::keepSaved);
     }
 
     // ---- sessions

@@ -13,6 +13,7 @@ import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SessionKey;
@@ -306,6 +307,13 @@ public final class Sender {
         session.wakeSideChannels();
     }
 
+    /** A server of release 0.6.0 checks copies against its evictions only in a session without a resume token. */
+    private boolean mayReviveEvicted(Published snapshot) {
+        return remote.isServer()
+                && !remote.skipsEvictedDigests()
+                && snapshot.retained().hasCopies(HiddenKeys.CARRIED);
+    }
+
     /**
      * Puts the subscriptions that the resume token covers on the live lane. Sends RESET and returns false if the token
      * is invalid, wholly or in part.
@@ -313,7 +321,7 @@ public final class Sender {
     private boolean applyToken(Message.Resume resume, Published snapshot) {
         Message.Reset reset =
                 Resumption.checkToken(resume, remote, subscriptions.withoutLane(), context.tags(), snapshot);
-        boolean mustReconcile = context.setAside().onResume();
+        boolean mustReconcile = context.setAside().onResume() || mayReviveEvicted(snapshot);
         if (mustReconcile && resume.commit() > 0) {
             reset = reset == null ? new Message.Reset(Message.Reset.Reason.REFUSALS, List.of()) : reset.forAll();
         }
@@ -823,7 +831,13 @@ public final class Sender {
 
         if (isDelivered && synced > 0) {
             Predicate<Record> selected = lanes.live().subscriptions().selection();
-            host.deliveries().acknowledged(remote, synced, readable(selected, host.access(), remote));
+            host.deliveries()
+                    .acknowledged(
+                            remote,
+                            synced,
+                            readable(selected, host.access(), remote),
+                            host.access().honouredBy(remote),
+                            hasDeliveredAll());
         }
     }
 

@@ -324,6 +324,8 @@ public final class Session implements Link.Handler, SessionContext {
             case Message.Ping m -> onPing(m);
             case Message.Renew m -> rights.onRenew(m);
             case Message.Permit m -> rights.onPermit(m);
+            case Message.RightsQuestion m -> owner.rightsInquiry().on(this, m);
+            case Message.RightsChanged m -> owner.rightsInquiry().on(m);
             case Message.Sets m when followsOwnSets() -> receiver().on(m);
             case Message.Sets m -> {
                 keepalive.restartHandshakeTimeout();
@@ -712,6 +714,7 @@ public final class Session implements Link.Handler, SessionContext {
                     fail(FaultCode.BUSY, "reconnecting to compare: a resumed transfer may have held evicted documents");
                 } else if (isOpen) {
                     receiver().onTick();
+                    owner.rightsInquiry().onTick(rights.requireRemote());
                 }
             }
         }

@@ -4,6 +4,7 @@ import io.ibid.core.channel.SideChannel;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.SetWatcher;
+import io.ibid.core.removal.LoginRecorder;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.receive.ReceiverRegistry;
@@ -24,6 +25,10 @@ public interface SessionHost {
     Membership.Lookup memberships();
 
     SetWatcher setWatcher();
+
+    LoginRecorder loginRecorder();
+
+    RightsInquiry rightsInquiry();
 
     BasePool basePool();
 

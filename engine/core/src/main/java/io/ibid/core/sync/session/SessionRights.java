@@ -128,8 +128,15 @@ final class SessionRights {
     private void recordLogin(RemotePeer peer, @Nullable Membership membership) {
         if (host.config().isServer()) {
             PermissionsTemplate template = membership == null ? null : membership.template();
-            new LoginOnDevice(peer.peerKey(), peer.storeId(), peer.grant(), template, handshake.remoteClockAheadMs())
-                    .record(host.writer(), host.snapshots(), () -> {});
+            owner.loginRecorder()
+                    .record(
+                            new LoginOnDevice(
+                                    peer.peerKey(),
+                                    peer.storeId(),
+                                    peer.grant(),
+                                    template,
+                                    handshake.remoteClockAheadMs()),
+                            () -> {});
         }
     }
 

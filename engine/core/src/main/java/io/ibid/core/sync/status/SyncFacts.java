@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param grant what this peer's own login allows between neighbours
  * @param ownPermissions all that it allows, with the complete sets
  * @param sets see {@link io.ibid.core.auth.Login#sets}
+ * @param areRightsOutdated whether the server has said, through neighbours, that the sets have changed
  * @param addresses the configured addresses
  * @param rejections the recent attempts of remote peers that have failed
  */
@@ -27,6 +28,7 @@ public record SyncFacts(
         Grant grant,
         Permissions ownPermissions,
         @Nullable LoginSets sets,
+        boolean areRightsOutdated,
         SyncScopes scopes,
         List<SubscriptionQuery> subscriptions,
         List<Neighbour> neighbours,

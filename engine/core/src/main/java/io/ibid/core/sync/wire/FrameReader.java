@@ -230,6 +230,8 @@ public final class FrameReader {
             case REUSE -> reuse();
             case SETS -> new Message.Sets(SetsCodec.read(new ByteReader(in.blob()), budget));
             case PERMIT -> new Message.Permit(in.blob());
+            case RIGHTS_QUESTION -> Message.RightsQuestion.read(new ByteReader(in.blob()));
+            case RIGHTS_CHANGED -> Message.RightsChanged.read(new ByteReader(in.blob()));
             case RENEW -> new Message.Renew(in.blob());
             case PING -> new Message.Ping(flag(), in.fixed64());
             case ERROR ->

@@ -2,10 +2,15 @@ package io.ibid.core.sync.wire;
 
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Signatures;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.store.record.VersionSignature;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.MerkleSet;
 import io.ibid.core.value.Value;
 import java.util.Collections;
 import java.util.List;
@@ -535,6 +540,38 @@ public sealed interface Message {
      * {@linkplain Delta#digest digests} (lazy).
      */
     record Mode(boolean isLazy) implements Message {}
+
+    /**
+     * Both: a device asks its server, through neighbours, whether its sets have changed.
+     *
+     * @param held the answer that the server gives if they have
+     * @param signature the device's
+     */
+    record RightsQuestion(RightsChanged held, Value.Binary signature, int hopsLeft) implements Message {
+        byte[] encode() {
+            return held.writeTo(new ByteWriter())
+                    .bytes(signature.bytes())
+                    .varint(hopsLeft)
+                    .toByteArray();
+        }
+
+        static RightsQuestion read(ByteReader in) {
+            return new RightsQuestion(
+                    RightsChanged.read(in), new Value.Binary(in.bytes(Signatures.BYTES)), in.varint(Byte.MAX_VALUE));
+        }
+    }
+
+    /** Both: the sets of a user's login on a device do not have this hash at the server. */
+    record RightsChanged(PeerKey device, String userId, MerkleSet.Hash sets) implements Message {
+        public ByteWriter writeTo(ByteWriter out) {
+            sets.write(out.bytes(device.bytes()).text(userId));
+            return out;
+        }
+
+        static RightsChanged read(ByteReader in) {
+            return new RightsChanged(PeerKey.of(in.bytes(PeerKey.LENGTH)), in.text(), MerkleSet.Hash.read(in));
+        }
+    }
 
     /** Sender: an encoded {@code WritePermit}, for the signatures of later entries and of those that the receiver holds. */
     @SuppressWarnings("ArrayRecordComponent")

@@ -26,7 +26,9 @@ enum MessageType {
     REUSE(139),
     RENEW(149),
     SETS(150),
-    PERMIT(155);
+    PERMIT(155),
+    RIGHTS_QUESTION(156),
+    RIGHTS_CHANGED(157);
 
     /** Unknown types from this number on are skipped, so their body must be one blob. */
     static final int SKIPPABLE_FROM = 0x80;
@@ -123,6 +125,8 @@ enum MessageType {
             case Message.Renew m -> RENEW;
             case Message.Sets m -> SETS;
             case Message.Permit m -> PERMIT;
+            case Message.RightsQuestion m -> RIGHTS_QUESTION;
+            case Message.RightsChanged m -> RIGHTS_CHANGED;
         };
     }
 }
