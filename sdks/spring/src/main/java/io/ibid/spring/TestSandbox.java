@@ -1,5 +1,7 @@
 package io.ibid.spring;
 
+import org.springframework.util.ClassUtils;
+import java.util.List;
 import io.ibid.peer.sdk.Sandbox;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,11 +32,17 @@ final class TestSandbox implements BeanFactoryPostProcessor, PriorityOrdered, Sa
     private static final String WHY_OFFLINE = "a test of Spring stays away from the application's server and peers."
             + " To reach them, write @SpringBootTest(properties = \"ibid.sync.auto-start=true\")";
 
+    /** {@code SpringTestThreads} sets it. */
+    static final ThreadLocal<Boolean> IS_IN_SPRING_TEST = ThreadLocal.withInitial(() -> false);
+
     private final TestProperties properties;
     private final ConfigurableListableBeanFactory beans;
 
     /** The threads that have created a bean. Any thread may create a lazy one. */
     private final Set<Thread> creators = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    /** The classes of the application's beans, with their superclasses. */
+    private final Set<Class<?>> beanClasses = ConcurrentHashMap.newKeySet();
 
     /** By the configured directory and by its replacement. They also apply if the application opens or deletes it later. */
     private final Map<Path, Sandbox> sandboxes = new ConcurrentHashMap<>();
@@ -59,15 +67,33 @@ final class TestSandbox implements BeanFactoryPostProcessor, PriorityOrdered, Sa
                 creators.add(Thread.currentThread());
                 return null;
             }
+
+            @Override
+            public boolean postProcessAfterInstantiation(Object bean, String name) {
+                // The instance of a test class passes here too, but has no definition.
+                if (beans.containsBeanDefinition(name) && !isTestComponent(bean.getClass())) {
+                    addBeanClass(bean.getClass());
+                }
+                return true;
+            }
         });
         Sandbox.add(this);
+    }
+
+    private void addBeanClass(Class<?> bean) {
+        for (Class<?> type = bean; type != null; type = type.getSuperclass()) {
+            String name = type.getPackageName();
+            if (!name.equals("io.ibid") && !name.startsWith("java.") && !name.startsWith("org.springframework.")) {
+                beanClasses.add(type);
+            }
+        }
     }
 
     /** Leaves alone what the test opens itself: another directory in its methods, or any in a {@code TestConfiguration}. */
     @Override
     public @Nullable Sandbox choose(Path directory) {
         Sandbox known = sandboxes.get(directory);
-        if (known != null || !isCreatingBean()) {
+        if (known != null || !(isCreatingBean() || isCalledByBean())) {
             return known;
         }
         Sandbox sandbox = isInTestConfiguration()
@@ -88,11 +114,32 @@ final class TestSandbox implements BeanFactoryPostProcessor, PriorityOrdered, Sa
                 && Arrays.stream(beans.getBeanDefinitionNames()).anyMatch(beans::isCurrentlyInCreation);
     }
 
+    /** A runner, a listener or a service may open a database long after its creation, and on any thread. */
+    private boolean isCalledByBean() {
+        List<Class<?>> callers = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames -> frames.<Class<?>>map(StackWalker.StackFrame::getDeclaringClass).toList());
+        boolean isPlainTest = !IS_IN_SPRING_TEST.get()
+                && hasCallerIn(callers, "org.junit.")
+                && !hasCallerIn(callers, "org.springframework.test.");
+        return !isPlainTest && callers.stream().anyMatch(this::isPartOfBean);
+    }
+
+    private boolean isPartOfBean(@Nullable Class<?> type) {
+        return type != null && (beanClasses.contains(type) || isPartOfBean(type.getEnclosingClass()));
+    }
+
+    private static boolean hasCallerIn(List<Class<?>> callers, String prefix) {
+        return callers.stream().anyMatch(caller -> caller.getName().startsWith(prefix));
+    }
+
     private static boolean isInTestConfiguration() {
         Method factory = SimpleInstantiationStrategy.getCurrentlyInvokedFactoryMethod();
-        return factory != null
-                && MergedAnnotations.from(factory.getDeclaringClass())
-                        .isPresent("org.springframework.boot.test.context.TestComponent");
+        return factory != null && isTestComponent(factory.getDeclaringClass());
+    }
+
+    private static boolean isTestComponent(Class<?> type) {
+        return MergedAnnotations.from(ClassUtils.getUserClass(type))
+                .isPresent("org.springframework.boot.test.context.TestComponent");
     }
 
     private Path newDirectory() {

@@ -2,6 +2,9 @@ package io.ibid.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.springframework.util.function.ThrowingFunction;
+import org.springframework.boot.ApplicationRunner;
+import java.util.concurrent.atomic.AtomicReference;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
@@ -97,6 +100,32 @@ final class TestSandboxTest {
             return openReal();
         }
     }
+
+    /** Opens its database only when it is asked to. */
+    static class LazyService {
+        Ditto open() {
+            return openReal();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class OpeningLate {
+        @Bean
+        AtomicReference<Ditto> opened() {
+            return new AtomicReference<>();
+        }
+
+        @Bean
+        ApplicationRunner runner(AtomicReference<Ditto> opened) {
+            return arguments -> opened.set(openReal());
+        }
+    }
+
+    @SpringBootTest(classes = OpeningLate.class)
+    static final class WithRunner {}
+
+    @SpringBootTest(classes = LazyService.class)
+    static final class WithService {}
 
     abstract static class Placeholders {
         @DynamicPropertySource
@@ -210,6 +239,54 @@ final class TestSandboxTest {
                 assertThat(again.getAbsolutePersistenceDirectory()).isEqualTo(ditto.getAbsolutePersistenceDirectory());
             }
         });
+    }
+
+    /** Returns whether a database that is opened beside a test's context reaches the real folder or server. */
+    private static boolean reachesRealData(Class<?> tests, ThrowingFunction<TestContextManager, Ditto> opening) {
+        TestContextManager manager = new TestContextManager(tests);
+        manager.getTestContext().getApplicationContext();
+        try (Ditto ditto = opening.apply(manager)) {
+            return ditto.sync.isActive() || ditto.getAbsolutePersistenceDirectory().endsWith("real");
+        } finally {
+            manager.getTestContext().markApplicationContextDirty(null);
+        }
+    }
+
+    private static <T> T bean(TestContextManager manager, Class<T> type) {
+        return manager.getTestContext().getApplicationContext().getBean(type);
+    }
+
+    @Test
+    void a_runner_reaches_no_real_data() {
+        assertThat(reachesRealData(WithRunner.class, manager -> (Ditto) bean(manager, AtomicReference.class).get()))
+                .isFalse();
+    }
+
+    @Test
+    void a_service_that_a_test_calls_reaches_no_real_data() {
+        assertThat(reachesRealData(WithService.class, manager -> {
+                    manager.beforeTestClass();
+                    try {
+                        return bean(manager, LazyService.class).open();
+                    } finally {
+                        manager.afterTestClass();
+                    }
+                }))
+                .isFalse();
+    }
+
+    @Test
+    void a_service_on_its_own_thread_reaches_no_real_data() {
+        assertThat(reachesRealData(WithService.class, manager -> CompletableFuture.supplyAsync(
+                                bean(manager, LazyService.class)::open, task -> new Thread(task).start())
+                        .join()))
+                .isFalse();
+    }
+
+    @Test
+    void a_plain_test_opens_what_it_names_beside_a_cached_context() {
+        assertThat(reachesRealData(WithService.class, manager -> new LazyService().open()))
+                .isTrue();
     }
 
     @Test
