@@ -244,14 +244,18 @@ final class CallQueue {
 
     private @Nullable SharedDatabase databaseForRead(boolean mayOvertake) {
         try (LostLocks.TimedLock unused = lock.acquire()) {
-            return mayOvertake || sentWrites == 0 ? openDatabase() : null;
+            return mayOvertake || sentWrites == 0 ? databaseForCaller() : null;
         }
     }
 
     private @Nullable SharedDatabase databaseForWrite() {
         try (LostLocks.TimedLock unused = lock.acquire()) {
-            return sentReads == 0 && sentWrites == 0 ? openDatabase() : null;
+            return sentReads == 0 && sentWrites == 0 ? databaseForCaller() : null;
         }
+    }
+
+    private @Nullable SharedDatabase databaseForCaller() {
+        return library.locks().isSafeForCallers() ? openDatabase() : null;
     }
 
     private @Nullable SharedDatabase openDatabase() {

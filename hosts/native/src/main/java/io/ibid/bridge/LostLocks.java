@@ -58,6 +58,11 @@ final class LostLocks {
         }
     }
 
+    /** Whether an application's thread may run the engine's code. Nothing could free it from a lost monitor there. */
+    boolean isSafeForCallers() {
+        return !hasOverflowed;
+    }
+
     boolean isStopped() {
         return isStopped;
     }

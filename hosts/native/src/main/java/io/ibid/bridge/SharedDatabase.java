@@ -184,7 +184,7 @@ final class SharedDatabase {
     /** @param isCaller whether this thread has made the call, and so may do some of its work */
     void start(OpenCall call, Request request, boolean isCaller) {
         String method = request.method();
-        if (!isCaller || !(call.mode.blocks() || Methods.isBrief(method))) {
+        if (!isCaller || !locks.isSafeForCallers() || !(call.mode.blocks() || Methods.isBrief(method))) {
             host.execute(calls -> call.start(calls, request));
         } else if (call.mode == Mode.CALL
                 && (method.equals(Methods.EXECUTE_IN_TRANSACTION) || method.equals(Methods.COMMIT))) {

@@ -3,6 +3,8 @@ package io.ibid.bridge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,6 +29,32 @@ class LostLocksTest {
         assertThatThrownBy(lock::acquire).hasMessageContaining(REMEDY);
         assertThatThrownBy(locks::check).hasMessageContaining(REMEDY);
         assertThat(stops).hasPositiveValue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT * FROM cars", "DELETE FROM cars WHERE _id = 1"})
+    void a_blocking_statement_leaves_the_callers_thread_after_an_overflow(String query, @TempDir Path folder) {
+        Library library = new Library(Limits.ofHeap(256 << 20), SAMPLE_MS);
+        JsonClient client = new JsonClient(library);
+        long handle = Long.parseLong(
+                client.call("database.open", JsonClient.options(folder)).field("database"));
+        SharedDatabase database = library.databases().attach(handle, new CallQueue(library, 0));
+        Object monitor = new Object();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+
+        synchronized (monitor) {
+            database.host().execute(calls -> {
+                synchronized (monitor) {
+                    released.complete(true);
+                }
+            });
+            library.locks().onOverflow();
+
+            assertThat(client.call("store.execute", "{\"query\": \"" + query + "\"}").error())
+                    .contains(REMEDY);
+        }
+        released.join();
+        database.host().database().close();
     }
 
     @Test
