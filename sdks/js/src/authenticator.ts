@@ -147,7 +147,7 @@ export class Authenticator {
   }
 
   /**
-   * Finishes the saves that this instance's drafts have requested, stops sync in all tabs, discards the login, and then runs `cleanup`. The
+   * Finishes the saves that drafts have requested and stops sync, both in all tabs, discards the login, and then runs `cleanup`. The
    * documents stay, and so does undelivered work.
    */
   async logout(cleanup?: (ditto: Ditto) => unknown): Promise<void> {

@@ -42,7 +42,7 @@ const CLOSE_WAIT_MS = 60_000;
 export class Store implements QueryExecuting {
   readonly ditto: Ditto;
   /** @internal */
-  readonly saves = new RequestedSaves();
+  readonly saves: RequestedSaves;
   readonly #connection: Connection;
   readonly #writes: WriteRequests;
   readonly #nesting = new Nesting();
@@ -54,6 +54,7 @@ export class Store implements QueryExecuting {
   constructor(ditto: Ditto, connection: Connection) {
     this.ditto = ditto;
     this.#connection = connection;
+    this.saves = new RequestedSaves(connection);
     this.#writes = new WriteRequests(connection);
     if (connection.host === 'wasm') {
       keepSettings(connection);

@@ -83,12 +83,14 @@ test('the bindings on a shared device', async (t) => {
     });
   }
 
-  const ownDepartures = {
+  const waitingDepartures = {
+    // The round trip makes sure that the engine has heard of the saves.
+    'a logout in another tab': () => ditto.auth.rememberedUsers().then(() => otherTab.auth.logout()),
     'a logout': () => ditto.auth.logout(),
     'a login of another user': () => logIn('next'),
     'a logout that the next login does not await': () => Promise.all([ditto.auth.logout(), logIn('next')]),
   };
-  for (const [name, leave] of Object.entries(ownDepartures)) {
+  for (const [name, leave] of Object.entries(waitingDepartures)) {
     await t.test(`${name} finishes the requested saves first`, async (t) => {
       const { draft, failures } = await startEditing(t, name);
       draft.save();
@@ -97,7 +99,7 @@ test('the bindings on a shared device', async (t) => {
       const saving = draft.save();
       await leave();
       assert.deepEqual([await saving, failures], [true, []]);
-      await until(() => ditto.auth.status.userID === (name === 'a logout' ? null : 'next'));
+      await until(() => ditto.auth.status.userID === (name.includes('login') ? 'next' : null));
       await logIn(name);
       const { items } = await ditto.store.execute('SELECT text FROM notes WHERE _id.owner = :name', { name });
       assert.equal(items[0].value.text, 'waiting');

@@ -37,6 +37,7 @@ final class Methods {
             "attachments.upload",
             "auth.handler",
             "page.logouts",
+            "page.saving",
             "presence.connectionRequests",
             "radio.serve",
             "sync.subscribe",

@@ -5,6 +5,7 @@ import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.runtime.calls.tabs.QueuedSaves;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -138,6 +139,29 @@ class SyncCallsTest {
         engine.host.advance(60_000);
         assertThat(handler.events()).isEmpty();
         assertThat(network.sockets).singleElement().matches(socket -> socket.isClosed);
+    }
+
+    @Test
+    void a_logout_waits_for_the_saves_of_another_page() {
+        logIn("ann");
+        call("b", "page.saving", "{}");
+        call("a", "auth.logout", "{'sinceMs': 1}");
+        start("a");
+        assertThat(call("b", "auth.status", "{}").reply()).isEqualTo(status("ann"));
+
+        engine.page.disconnect("b");
+        engine.host.advance(1);
+        assertThat(call("a", "auth.status", "{}").reply()).isEqualTo(status(null));
+        assertThat(call("a", "sync.isActive", "{}").reply()).isEqualTo(Value.TRUE);
+    }
+
+    @Test
+    void a_frozen_page_delays_a_logout_only_briefly() {
+        logIn("ann");
+        call("b", "page.saving", "{}");
+        call("a", "auth.logout", "{'sinceMs': 1}");
+        engine.host.advance(QueuedSaves.WAIT_MS);
+        assertThat(call("a", "auth.status", "{}").reply()).isEqualTo(status(null));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ibid.runtime.calls.tabs;
 
+import java.util.List;
 import io.ibid.core.env.Timers;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.AuthCalls;
@@ -20,6 +21,7 @@ public final class TabSync {
     private final SyncLifecycle sync;
     private final LastLogout lastLogout;
     private final Timers timers;
+    private final QueuedSaves saves;
 
     /** The start of each client that syncs. */
     private final Map<String, Call> starts = new LinkedHashMap<>();
@@ -31,11 +33,13 @@ public final class TabSync {
         this.sync = sync;
         this.lastLogout = lastLogout;
         this.timers = timers;
+        this.saves = new QueuedSaves(timers);
     }
 
     /** The engine's calls must be registered already. */
     public void register(Calls calls) {
         calls.register("page.logouts", this::watchLogouts);
+        calls.register("page.saving", saves::watch);
         calls.intercept("sync.start", this::start);
         calls.intercept("sync.stop", this::stop);
         calls.onDisconnect(this::onDisconnect);
@@ -45,6 +49,12 @@ public final class TabSync {
             calls.intercept("auth.lock", this::logOut);
             calls.intercept("auth.remember", this::failIfVoided);
             calls.intercept("auth.switchTo", this::failIfVoided);
+            for (String method : List.of("auth.login", "auth.logout", "auth.lock", "auth.switchTo")) {
+                calls.intercept(method, saves::afterSaves);
+            }
+            for (String method : List.of("auth.remember", "sync.start", "sync.stop")) {
+                calls.intercept(method, saves::inOrder);
+            }
         }
     }
 
