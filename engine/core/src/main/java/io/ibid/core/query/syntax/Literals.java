@@ -31,7 +31,7 @@ final class Literals {
         return name;
     }
 
-    /** Decodes a string. An unknown escape stands for its character. */
+    /** Decodes a string. An unknown escape keeps its backslash, which a pattern or a path has meant. */
     @SuppressWarnings("IncrementInForLoopAndHeader") // an escape takes two characters
     String string(int start, int end) {
         if (text.indexOf('\\', start, end) < 0) {
@@ -57,7 +57,8 @@ final class Literals {
                     content.append(unicodeEscape(i, end - 1));
                     i += 4;
                 }
-                default -> content.append(text.charAt(i));
+                case '\\', '/', '\'', '"' -> content.append(text.charAt(i));
+                default -> content.append(c).append(text.charAt(i));
             }
         }
         requirePairs(content, start);
