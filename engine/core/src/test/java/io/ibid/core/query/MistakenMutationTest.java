@@ -42,6 +42,8 @@ class MistakenMutationTest {
             UPDATE bills SET lines = ARRAY object_put(l, 'n', l.more) FOR l IN lines END    | remove lines[0].n
             UPDATE bills SET owner = ARRAY o FOR o IN owner END                             | does not fit
             UPDATE bills SET geo = {lat: 3}                                                 | write 'lat'
+            UPDATE bills AS b SET paid = bills.total > 0                                    | write b.total
+            DELETE FROM bills AS b WHERE bills.owner IS MISSING                             | write b.owner
             DELETE FROM bills WHERE _id NOT IN (:keep)                                      | write IN :keep
             DELETE FROM bills WHERE _id NOT IN [:keep]                                      | write IN :keep
             DELETE FROM bills WHERE _id NOT IN ('c', :keep)                                 | excludes nothing
