@@ -48,15 +48,18 @@ final class IntentOracle {
     /** Throws a {@link Violation} unless the siblings of a field are the entered values that no user has replaced. */
     static void checkSiblings(List<Intent> intents, String path, Set<String> siblings) {
         Set<String> meant = new TreeSet<>();
-        for (Intent intent : intents) {
-            Value value = intent.entered.get(path);
-            if (value != null && intents.stream().noneMatch(later -> later.replaces(intent, path))) {
-                meant.add(OrderValues.print(value));
-            }
-        }
+        unreplaced(intents, path).forEach(value -> meant.add(OrderValues.print(value)));
         if (!meant.equals(siblings)) {
             throw new Violation("siblings", path + " has " + siblings + ", but the users meant to keep " + meant);
         }
+    }
+
+    private static List<Value> unreplaced(List<Intent> intents, String path) {
+        return intents.stream()
+                .filter(intent -> intent.entered.containsKey(path)
+                        && intents.stream().noneMatch(later -> later.replaces(intent, path)))
+                .map(intent -> intent.entered.get(path))
+                .toList();
     }
 
     /** Returns whether one of these intents has created the order, and no deletion has followed it. */
@@ -79,8 +82,10 @@ final class IntentOracle {
 
     /** A field or a line holds a value that no user has replaced or removed, and is absent only if there is none. */
     private void checkField(String path) {
-        List<Value> allowed =
-                latest(intents, intent -> intent.entered.containsKey(path) || intent.removes(path)).stream()
+        List<Intent> last = latest(intents, intent -> intent.entered.containsKey(path) || intent.removes(path));
+        List<Value> allowed = last.stream().anyMatch(intent -> intent.removesReadValue(path))
+                ? unreplaced(intents, path)
+                : last.stream()
                         .flatMap(intent -> Stream.ofNullable(intent.entered.get(path)))
                         .toList();
         require(path.startsWith("lines.") ? "list" : path.equals("rows") ? "array" : "field", path, allowed);

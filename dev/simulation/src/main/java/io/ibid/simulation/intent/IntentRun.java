@@ -128,10 +128,33 @@ public final class IntentRun {
         users.forEach(user -> user.logIn(order));
         settle();
         checkAtRest();
-        return steps.stream()
+        List<SaveRace> races = new ArrayList<>();
+        steps.stream()
                 .filter(step -> step >= STEPS && features.contains(IntentFeature.RACES))
-                .map(step -> race(step, arrival))
-                .toList();
+                .forEach(step -> races.add(race(step, arrival)));
+        if (!races.isEmpty() && !features.contains(IntentFeature.RELEASE_EVERYWHERE)) {
+            races.add(raceWithLosingEdit(arrival));
+        }
+        return races;
+    }
+
+    /** A user frees a seat in a form. A colleague has assigned it before the guest whom that form shows. */
+    private SaveRace raceWithLosingEdit(EditArrival arrival) {
+        SplittableRandom random = randomOf(STEPS + RACES);
+        int serial = 10 * (STEPS + RACES);
+        OrderUser saver = users.get(1);
+        order.transcript.add("- a losing edit reaches " + address(1) + " " + arrival);
+        saver.create(order, random.split(), serial);
+        settle();
+        isolate(1);
+        users.get(random.nextInt(2, users.size())).assignSeat(order, random.split(), serial + 1);
+        time.runUntil(time.nowUs() + BEYOND_SKEW_US);
+        saver.assignSeat(order, random.split(), serial + 2);
+        Runnable save = saver.freeSeatInForm(order, random.split(), serial + 3);
+        if (arrival == EditArrival.BEFORE_SAVE) {
+            settle();
+        }
+        return outcomeOf(save, saver);
     }
 
     /** A user of the newest app saves a form, while a colleague changes the order. The peers begin and end at rest. */
@@ -161,6 +184,10 @@ public final class IntentRun {
                 throw new Violation("convergence", "an edit does not reach " + address(number));
             }
         });
+        return outcomeOf(save, saver);
+    }
+
+    private SaveRace outcomeOf(Runnable save, OrderUser saver) {
         save.run();
         settle();
         checkAtRest();

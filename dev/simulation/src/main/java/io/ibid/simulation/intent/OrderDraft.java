@@ -104,10 +104,14 @@ final class OrderDraft {
 
     private String changeSeat() {
         String seat = "s" + random.nextInt(2);
+        return changeSeat(seat, object(copy.get("seats")).indexOf(seat) >= 0 && random.nextBoolean());
+    }
+
+    /** Frees a seat, or gives it to a new guest. */
+    String changeSeat(String seat, boolean frees) {
         String path = "seats." + seat;
-        Value.Struct seats = object(copy.get("seats"));
-        Value guest = seats.indexOf(seat) >= 0 && random.nextBoolean() ? Value.MISSING : unique("g");
-        copy = copy.with("seats", seats.with(seat, guest));
+        Value guest = frees ? Value.MISSING : unique("g");
+        copy = copy.with("seats", object(copy.get("seats")).with(seat, guest));
         if (guest instanceof Value.Missing) {
             intent.removed.add(path);
             return "UNSET " + path;

@@ -1,5 +1,6 @@
 package io.ibid.simulation.intent;
 
+import java.util.function.BiFunction;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.intent.OrderDraft.OrderEdit;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** A user of one peer, who works on orders with the guide's statements. */
 final class OrderUser {
     private static final int EDITS_MAX = 5;
+    private static final String CONTESTED_SEAT = "s0";
 
     final StatementPeer peer;
     private final String name;
@@ -75,11 +77,33 @@ final class OrderUser {
     Runnable fillInForm(OrderHistory order, OrderUser colleague, SplittableRandom random, int serial) {
         // A save keeps the hidden rows that it finds, so the order of arrival matters if another app changes those.
         Set<OrderEdit> omitted = colleague.app == app ? Set.of() : Set.of(OrderEdit.ROWS);
+        return openForm(order, random, serial, (turn, read) -> turn.fillIn(read, omitted));
+    }
+
+    /** Gives a seat of the order, which must exist, to a new guest. */
+    void assignSeat(OrderHistory order, SplittableRandom random, int serial) {
+        visit(order, screen -> {
+            UserTurn turn = new UserTurn(screen, random, serial);
+            turn.update(turn.draft(screen.read()).changeSeat(CONTESTED_SEAT, /* frees= */ false), false);
+        });
+    }
+
+    /** As {@link #fillInForm}, but frees the seat of {@link #assignSeat}. */
+    Runnable freeSeatInForm(OrderHistory order, SplittableRandom random, int serial) {
+        return openForm(order, random, serial, (turn, read) -> {
+            OrderDraft draft = turn.draft(read);
+            draft.changeSeat(CONTESTED_SEAT, /* frees= */ true);
+            return draft;
+        });
+    }
+
+    private Runnable openForm(
+            OrderHistory order, SplittableRandom random, int serial, BiFunction<UserTurn, Value.Struct, OrderDraft> edits) {
         List<Consumer<OrderScreen>> save = new ArrayList<>();
         visit(order, screen -> {
             UserTurn turn = new UserTurn(screen, random, serial);
             Value.Struct read = screen.read();
-            OrderDraft draft = turn.fillIn(read, omitted);
+            OrderDraft draft = edits.apply(turn, read);
             save.add(present -> turn.save(present, read, draft));
         });
         return () -> visit(order, save.getFirst());

@@ -115,8 +115,13 @@ public final class Edit implements FieldWriter {
      * @param isDeclaredName as for {@link #create}
      */
     public void insertTotals(boolean hideHusks, Predicate<Path> isDeclaredName) {
-        sharedTotals = isDeclaredName;
+        shareTotals(isDeclaredName);
         insert(hideHusks);
+    }
+
+    /** Lets a new PN counter take its number as a start value, as in {@link #insertTotals}. */
+    public void shareTotals(Predicate<Path> isDeclaredName) {
+        sharedTotals = isDeclaredName;
     }
 
     /**
@@ -409,7 +414,7 @@ public final class Edit implements FieldWriter {
     }
 
     /**
-     * UNSET: removes one type variant of the path, a MAP with everything below it.
+     * UNSET: removes one type variant of the path, a MAP with everything below it, except the values to {@link #keep}.
      *
      * @param type null removes all variants
      * @return whether there was anything to remove
@@ -463,6 +468,12 @@ public final class Edit implements FieldWriter {
             if (!removed[i] || !slot.isLive()) {
                 continue;
             }
+            Slot.Builder siblings = keptSiblings(slots.key(first + i));
+            if (siblings != null) {
+                write(slots.key(first + i), siblings, Cell.TOMB);
+                removed[i] = false;
+                continue;
+            }
             Dot epoch = Variants.newestEpoch(slot);
             if (epoch != null && !Ablation.REMOVAL_FORGETS_EPOCH.isOn()) {
                 // Otherwise a later increment could not be distinguished from one that a RESTART has discarded.
@@ -485,11 +496,20 @@ public final class Edit implements FieldWriter {
 
     /** Writes a register or an attachment beside the newest of the cells to {@link #keep}. */
     private void replace(SlotKey key, Cell cell) {
+        Slot.Builder siblings = keptSiblings(key);
+        if (siblings == null) {
+            write(key, cell);
+        } else {
+            write(key, siblings, cell);
+        }
+    }
+
+    /** Returns the newest of a slot's cells to {@link #keep}, or null if it has none. */
+    private Slot.@Nullable Builder keptSiblings(SlotKey key) {
         BiPredicate<Path, Value> isSelected = keptValues;
         Slot slot = isSelected == null ? null : document.slots.get(key);
         if (isSelected == null || slot == null) {
-            write(key, cell);
-            return;
+            return null;
         }
         int[] kept = IntStream.range(0, slot.size())
                 .filter(i -> isKept(key.path(), slot, i, isSelected))
@@ -501,7 +521,7 @@ public final class Edit implements FieldWriter {
         for (int i = first; i < kept.length; i++) {
             siblings.append(slot.dot(kept[i]), slot.cell(kept[i]));
         }
-        write(key, siblings, cell);
+        return kept.length == 0 ? null : siblings;
     }
 
     /** An event has one cell in a slot, so it cannot keep what an earlier statement of its transaction has written. */

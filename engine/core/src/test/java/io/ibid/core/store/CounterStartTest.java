@@ -3,6 +3,7 @@ package io.ibid.core.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.store.change.Reception;
@@ -254,6 +255,30 @@ class CounterStartTest {
     void a_pn_counter_has_one_start_value(String count, String steps) {
         peers.forEach(peer -> peer.options = new ListPeer(peer.store, "PN_COUNTER").options);
         all_peers_end_with_the_same_count(count, steps);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            60 | s inserts 10, a pulls s, b pulls s, A sets 50, B sets 60
+            60 | s inserts 10, s pays 1, a pulls s, b pulls s, A upserts 50, B upserts 60
+            57 | s inserts 10, a pulls s, b pulls s, A sets 50, B sets 60, a pulls b, a pays -1, b pays -2
+            49 | s inserts 10, a pulls s, b pulls s, A sets 50, b pays -1
+            60 | s notes, a pulls s, b pulls s, a sets 50, b sets 60
+            60 | S inserts 10, a pulls s, b pulls s, a sets 50, b sets 60
+            13 | s inserts 10, a pulls s, b pulls s, a sets 10, b upserts 10, a sets items + 1, B sets items + 2
+            10 | s inserts 10, a pulls s, A sets 50, s pulls a, s regrets, s undoes
+            """)
+    void concurrent_assignments_of_a_pn_counter_do_not_add_up(String count, String steps) {
+        a_pn_counter_has_one_start_value(count, steps);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a sets 50", "a upserts 50"})
+    void a_declared_pn_counter_cannot_be_set_to_another_count(String step) {
+        peer("a").options = new ListPeer(peer("a").store, "PN_COUNTER").options;
+        play("a inserts 10");
+        assertThatThrownBy(() -> play(step)).hasMessageContaining("APPLY items PN_INCREMENT BY");
+        assertThat(peer("a").items()).isEqualTo("10");
     }
 
     @Test

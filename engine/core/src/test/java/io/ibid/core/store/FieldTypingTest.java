@@ -252,13 +252,12 @@ class FieldTypingTest {
     }
 
     @Test
-    void a_declared_pn_counter_takes_numbers_and_adds_the_difference() {
+    void a_declared_pn_counter_takes_only_increments_of_numbers() {
         Typing typing = declared(false, "n", FieldType.PN_COUNTER);
         insert("{\"_id\":\"x\",\"n\":2}", typing);
         update(typing, new Modification.PnIncrement(path("n"), Value.of(0.5)));
         assertThat(shown()).isEqualTo("{\"n\":2.5}");
-        update(typing, set("n", "10"));
-        assertThat(shown()).isIn("{\"n\":10}", "{\"n\":10.0}");
+        assertThatThrownBy(() -> update(typing, set("n", "10"))).hasMessageContaining("PN_INCREMENT");
         refused(() -> update(typing, set("n", "true")), "Expected true to be a number value");
     }
 

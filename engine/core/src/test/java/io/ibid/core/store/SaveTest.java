@@ -3,6 +3,7 @@ package io.ibid.core.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.Collectors;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.plan.StatementOptions;
@@ -163,6 +164,8 @@ class SaveTest {
             MAP | {'a':1} | {'a':{'b':1}} | {'a':2} | {'a':2} | [[2,{'b':1}]]
             (a INTEGER REQUIRED, b INTEGER) | {'a':1} | MISSING | {'a':1,'b':2} | MISSING | []
             (a INTEGER REQUIRED, b INTEGER) | {'a':1} | {'a':1,'b':2} | MISSING | MISSING | []
+            MAP OF (a INTEGER REQUIRED, b INTEGER) | {'x':{'a':1}} | {} | {'x':{'a':1,'b':2}} | {} | []
+            MAP OF (a INTEGER REQUIRED, b INTEGER) | {'x':{'a':1}} | {'x':{'a':1,'b':2}} | {} | {} | []
             LIST | [A{'x':1},B] | [A{'x':2},B] | [B,A{'x':3}] | [B,A{'x':3}] | [[3,2]]
             LIST | [A,B,C,D] | [A,D,B,C] | [D,A,B,C] | [D,A,B,C] | []
             LIST | [A{'x':1}] | [A{'x':2}] | [A] | [A{'x':2}] | []
@@ -194,6 +197,69 @@ class SaveTest {
                 assertThat(peer.items()).isEqualTo(elements(result));
                 assertThat(peer.run(CONFLICTS)).isEqualTo(conflicts);
             });
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            # type | first | the other's earlier edit | read | the user's removal | result | the path in unsaved()
+            STRING | 'a' | 'b' | 'c' | MISSING | 'b' | ['items']
+            MAP | {'k':1,'l':1} | {'k':2,'l':1} | {'k':3,'l':1} | {'l':1} | {'k':2,'l':1} | ['items','k']
+            MAP | {'k':1,'l':1} | {'k':2,'l':1} | {'k':3,'l':1} | MISSING | {'k':2} | ['items','k']
+            LIST | [A{'x':1}] | [A{'x':2}] | [A{'x':3}] | [A] | [A{'x':2}] | ['items','A','x']
+            """)
+    void a_removal_spares_an_edit_that_has_lost_against_the_read_value(
+            String type, String first, String other, String read, String edited, String result, String path) {
+        for (boolean arrivesBefore : List.of(true, false)) {
+            ListPeer bob = new ListPeer(1, type).insert(elements(first));
+            ListPeer ann = new ListPeer(2, type);
+            ann.syncWith(bob);
+            bob.run(save(elements(first), elements(other)));
+            ann.store.advanceClock(1_000);
+            ann.run(save(elements(first), elements(read)));
+            if (arrivesBefore) {
+                ann.syncWith(bob);
+            }
+            assertThat(ann.run(save(elements(read), elements(edited)) + " RETURNING unsaved()[0].path"))
+                    .isEqualTo(arrivesBefore ? path : "MISSING");
+            ann.syncWith(bob);
+            assertThat(ann.items()).isEqualTo(bob.items()).isEqualTo(elements(result));
+        }
+    }
+
+    @Test
+    void the_removal_of_a_large_map_spares_a_losing_edit() {
+        String keys = IntStream.range(0, 20).mapToObj(key -> ",'n" + key + "':0").collect(Collectors.joining());
+        ListPeer ann = new ListPeer(1, "MAP").insert("{'k':2" + keys + "}");
+        ListPeer bob = new ListPeer(2, "MAP");
+        ann.run(save("{'k':1}", "{'k':3}"));
+        bob.syncWith(ann);
+        ann.run(save("{'k':3" + keys + "}", "MISSING"));
+        bob.syncWith(ann);
+        assertThat(ann.items()).isEqualTo(bob.items()).isEqualTo("{'k':2}");
+    }
+
+    /** The reasons are in docs/internals/decisions/queries.md. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            # type | read | the other's clause | the user's edit | result if it arrives before | if it arrives after
+            COUNTER | 10 | SET items = 50 | 11 | 51 | 50
+            STRING | 'a' | SET items = 'a' | MISSING | MISSING | 'a'
+            MAP OF (a INTEGER, b INTEGER) | {'x':{'a':1,'b':1}} | UNSET items.x | {'x':{'a':1,'b':2}} | {'x':{'a':1,'b':2}} | {'x':{'b':2}}
+            """)
+    void a_save_keeps_its_edit_where_the_order_of_arrival_matters(
+            String type, String read, String other, String edited, String before, String after) {
+        for (boolean arrivesBefore : List.of(true, false)) {
+            ListPeer bob = new ListPeer(1, type).insert(read);
+            ListPeer ann = new ListPeer(2, type);
+            ann.syncWith(bob);
+            bob.run("UPDATE c " + other);
+            if (arrivesBefore) {
+                ann.syncWith(bob);
+            }
+            ann.run(save(read, edited));
+            ann.syncWith(bob);
+            assertThat(ann.items()).isEqualTo(bob.items()).isEqualTo(arrivesBefore ? before : after);
         }
     }
 

@@ -9,12 +9,16 @@ public sealed interface Modification {
 
     Path path();
 
+    /** Returns {@link UnreadValues#NONE} unless the write is part of a save. */
+    default UnreadValues unread() {
+        return UnreadValues.NONE;
+    }
+
     /**
      * Assigns a value, which is never MISSING. An object that is assigned to a MAP is merged into it.
      *
      * @param isArgument whether the app has passed the value, whose integers may then be whole floats of JavaScript
      * @param intent {@link ListIntent#NONE} unless the field is a LIST
-     * @param unread {@link UnreadValues#NONE} unless the write is part of a save
      */
     record Set(Path path, Value value, boolean isArgument, ListIntent intent, UnreadValues unread)
             implements Modification {
@@ -36,7 +40,11 @@ public sealed interface Modification {
     }
 
     /** Removes the field, and a map with all its children. */
-    record Unset(Path path) implements Modification {}
+    record Unset(Path path, UnreadValues unread) implements Modification {
+        public Unset(Path path) {
+            this(path, UnreadValues.NONE);
+        }
+    }
 
     /** Adds to a COUNTER. An absent field becomes a COUNTER. */
     record Increment(Path path, long amount) implements Modification {}

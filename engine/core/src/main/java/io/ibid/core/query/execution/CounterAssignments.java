@@ -112,6 +112,13 @@ record CounterAssignments(Typing typing, Value.Struct arguments, Scope scope) {
                             ? new Modification.Increment(path, amount)
                             : set);
         }
+        if (type == FieldType.PN_COUNTER && calculatesWith(originOf(path, change, operand), path)) {
+            Value count = row.field(path);
+            Value amount = Arithmetic.isNumber(set.value())
+                    ? Arithmetic.subtract(set.value(), Arithmetic.isNumber(count) ? count : Value.of(0))
+                    : Value.MISSING;
+            return List.of(UpdateRun.isFiniteNumber(amount) ? new Modification.PnIncrement(path, amount) : set);
+        }
         List<Modification> members = new ArrayList<>();
         if (type == FieldType.MAP && !typing.isList(path) && set.value() instanceof Value.Struct fields) {
             for (int i = 0; i < fields.size(); i++) {
@@ -119,7 +126,7 @@ record CounterAssignments(Typing typing, Value.Struct arguments, Scope scope) {
                         of(new Modification.Set(path.child(fields.name(i)), fields.value(i)), change, row, document));
             }
         }
-        return members.stream().anyMatch(member -> member instanceof Modification.Increment) ? members : List.of(set);
+        return members.stream().anyMatch(member -> !(member instanceof Modification.Set)) ? members : List.of(set);
     }
 
     private @Nullable Expression originOf(Path counter, Program.Change change, Expression operand) {

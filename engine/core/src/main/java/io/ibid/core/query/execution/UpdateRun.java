@@ -277,7 +277,7 @@ final class UpdateRun {
         };
     }
 
-    private static boolean isFiniteNumber(Value value) {
+    static boolean isFiniteNumber(Value value) {
         return value instanceof Value.Int || (value instanceof Value.Float number && Double.isFinite(number.value()));
     }
 

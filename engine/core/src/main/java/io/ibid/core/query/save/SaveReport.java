@@ -26,8 +26,8 @@ public final class SaveReport {
     }
 
     /** Reports an edit that gives way to the value of another write. */
-    void staysChanged(SavedField field) {
-        add(field, "changed", "stored", field.stored());
+    void staysChanged(SavedField field, Value stored) {
+        add(field, "changed", "stored", stored);
         warn(field, "keeps that change, without the edit of this save");
     }
 

@@ -166,7 +166,7 @@ public final class SavedChanges {
         } else if (absent instanceof Value.Null && kind.storedAs() == FieldType.REGISTER) {
             set(field, absent);
         } else {
-            modifications.add(new Modification.Unset(field.path()));
+            modifications.add(new Modification.Unset(field.path(), merge.unread()));
         }
     }
 

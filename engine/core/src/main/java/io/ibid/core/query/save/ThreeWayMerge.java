@@ -7,6 +7,8 @@ import static io.ibid.core.query.save.CopyValues.isAbsent;
 import static io.ibid.core.query.save.CopyValues.isStillStored;
 import static io.ibid.core.query.save.CopyValues.namesOf;
 
+import java.util.stream.Stream;
+import io.ibid.core.value.ValueOrder;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.list.ListReplay;
@@ -44,6 +46,9 @@ final class ThreeWayMerge {
 
     /** Null until it is needed, which is rare. */
     private @Nullable ToLongFunction<Path> counterBases;
+
+    /** The concurrent values of the stored document by their path. Null until a removal needs them. */
+    private @Nullable Map<Value, List<Value>> conflicts;
 
     /** The values that the user has seen in one field. */
     private record Copies(Value read, Value edited) {
@@ -96,16 +101,35 @@ final class ThreeWayMerge {
     /** Replaces only the value that was read. Another one stays as a sibling, and wins over a removal. */
     private Value replace(SavedField field, ShapeKind kind, Value read, Value edited) {
         Copies copies = new Copies(read, edited);
+        boolean isStorable = edited instanceof Value.Null && kind.storedAs() == FieldType.REGISTER;
+        boolean isRemoval = isAbsent(edited) && !isStorable;
         if (!(field.stored() instanceof Value.Missing) && copies.lack(field.stored())) {
-            boolean isStorable = edited instanceof Value.Null && kind.storedAs() == FieldType.REGISTER;
-            if (isAbsent(edited) && !isStorable) {
-                report.staysChanged(field);
+            if (isRemoval) {
+                report.staysChanged(field, field.stored());
                 return field.stored();
             }
             changedFields.add(field.path());
+        } else if (isRemoval) {
+            losingValues(field).filter(copies::lack).findFirst().ifPresent(next -> report.staysChanged(field, next));
         }
         replacedFields.put(field.path(), copies);
         return edited;
+    }
+
+    /** Returns the siblings that the stored value hides in its slot, the newest first. */
+    private Stream<Value> losingValues(SavedField field) {
+        if (conflicts == null) {
+            conflicts = new TreeMap<>(ValueOrder.TOTAL);
+            for (Value conflict : elementsOf(field.row().conflicts())) {
+                conflicts.put(fieldsOf(conflict).get("path"), elementsOf(fieldsOf(conflict).get("values")));
+            }
+        }
+        Value path = new Value.Array(field.path().keys().stream().<Value>map(Value::of).toList());
+        List<Value> siblings = conflicts.getOrDefault(path, List.of());
+        return siblings.stream()
+                .skip(1)
+                .filter(sibling -> fieldsOf(sibling).get("type").equals(fieldsOf(siblings.getFirst()).get("type")))
+                .map(sibling -> fieldsOf(sibling).get("value"));
     }
 
     private Value counter(SavedField field, ShapeKind kind, Value read, Value edited) {
@@ -125,7 +149,7 @@ final class ThreeWayMerge {
             return edited;
         }
         if (field.storedType() == FieldType.COUNTER && areEqual(edited, baseOf(field))) {
-            report.staysChanged(field); // the start is there already, and the counts since then must stay
+            report.staysChanged(field, field.stored()); // the start is there already, and the counts since then must stay
             return field.stored();
         }
         report.warn(field, "this save replaces that count, since it adds the element");
@@ -182,7 +206,7 @@ final class ThreeWayMerge {
         boolean stays = field.allRequired(
                 name -> !isStillStored(fieldsOf(read).get(name), fieldsOf(left).get(name)));
         if (isAbsent(edited) && stays) {
-            report.staysChanged(field);
+            report.staysChanged(field, field.stored());
             return field.stored();
         }
         if (isAbsent(edited)) {

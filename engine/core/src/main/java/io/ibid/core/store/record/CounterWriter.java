@@ -1,5 +1,6 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.value.ValueOrder;
 import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.Node;
 import io.ibid.core.error.ErrorCode;
@@ -53,8 +54,30 @@ record CounterWriter(Edit edit, Typing typing) {
     }
 
     /**
+     * Assigns a declared PN counter of an existing document. Such a counter has no restart, so two concurrent assignments
+     * would both add their differences. It therefore takes only its first number, which is a start value, or its count.
+     */
+    void assignPn(Path path, Value number) {
+        Node counter = edit.variant(path, FieldType.PN_COUNTER);
+        if (counter != null && !(typing.mayRead() && hasCount(counter, number))) {
+            throw new IbidException(
+                    ErrorCode.QUERY_EVALUATION,
+                    path + " is a PN_COUNTER, which cannot be set, because two concurrent assignments would add up."
+                            + " Write APPLY " + path + " PN_INCREMENT BY the difference, or use a COUNTER");
+        }
+        unsetNumber(path, FieldType.PN_COUNTER);
+        edit.shareTotals(typing::declaresByName);
+        edit.pnSet(path, number);
+    }
+
+    static boolean hasCount(Node counter, Value number) {
+        return ValueOrder.compare(counter.value(), number) == 0;
+    }
+
+    /**
      * Follows the write of a register that no statement has asked for by name. The stored counter gets the number too,
-     * because the readers that declare it do not see the register.
+     * because the readers that declare it do not see the register. A PN counter cannot restart, so it gives way to the
+     * register, from which its next increment starts.
      */
     void follow(Path path, Value value) {
         Node counter = storedAt(path);
@@ -68,9 +91,9 @@ record CounterWriter(Edit edit, Typing typing) {
             } else {
                 edit.restart(path, number);
             }
-        } else if (count != null) {
+        } else if (count != null && hasCount(counter, count)) {
             edit.pnSet(path, count);
-        } else if (value instanceof Value.Null) {
+        } else if (count != null || value instanceof Value.Null) {
             edit.unset(path, counter.type());
         }
     }

@@ -209,6 +209,11 @@ public record TypedFields(
             return;
         }
         FieldType type = type(path, value);
+        Value count = type == FieldType.PN_COUNTER && mayMeetOtherAssignments() ? type.asCount(value) : null;
+        if (count != null && out instanceof Edit edit) {
+            new CounterWriter(edit, typing).assignPn(path, count);
+            return;
+        }
         if (type == FieldType.COUNTER && typing.hasSchema()) {
             discards.accept(RESTARTED_COUNTER + path);
         }
@@ -223,6 +228,11 @@ public record TypedFields(
         if (type == FieldType.REGISTER && stored != null && out instanceof Edit edit) {
             new CounterWriter(edit, typing).follow(path, value);
         }
+    }
+
+    /** Whether the statement changes an existing document. An import asks for its totals, and is exempt. */
+    private boolean mayMeetOtherAssignments() {
+        return stored != null && stored.isVisible(/* hideHusks= */ true) && !typing.restartsCounters();
     }
 
     /** Gives a number to the stored counter of an undeclared field. Returns false if the value is not for a counter. */
@@ -245,6 +255,8 @@ public record TypedFields(
         }
         if (counter.type() == FieldType.COUNTER) {
             discards.accept(RESTARTED_COUNTER + path);
+        } else if (mayMeetOtherAssignments() && !CounterWriter.hasCount(counter, value)) {
+            return false; // a register replaces the PN counter
         }
         counters.set(path, counter.type(), value);
         return true;
@@ -422,7 +434,7 @@ public record TypedFields(
                                 + "\": change an element with array_update or array_delete");
             }
         }
-        UnreadValues unread = modification instanceof Modification.Set set ? set.unread() : UnreadValues.NONE;
+        UnreadValues unread = modification.unread();
         out.keep(unread.shown(), unread.siblings());
         FieldType declared = declared(path);
         CounterWriter counters = new CounterWriter(out, typing);

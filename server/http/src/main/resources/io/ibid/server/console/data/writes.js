@@ -140,7 +140,9 @@ export async function chooseValue(collection, { key, outline }, { storedPath: pa
   const declared = declaredType(outline, path);
   if (declared && !isShown(outline, path, chosen.type)) throw new Error(`The schema would hide this value of ${pathText(path)}, because it declares another type.`);
   if (counter || values.some((other) => other !== chosen && other.type === chosen.type)) {
-    const target = declared ? updateOf(collection, []) : `${UNDECLARED} ${updateOf(collection, [{ path, type: counter || chosen.type }])}`;
+    // Only an undeclared number replaces a PN counter.
+    const types = counter === 'PN_COUNTER' ? [] : [{ path, type: counter || chosen.type }];
+    const target = declared && types.length > 0 ? updateOf(collection, []) : `${UNDECLARED} ${updateOf(collection, types)}`;
     statements.push(`${target} SET ${field} = ${value} ${where}`);
   }
   for (const statement of statements) {
