@@ -3,14 +3,14 @@ package io.ibid.bridge;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** HotSpot loses no lock, so these tests hold one themselves. */
 @Tag("slow")
@@ -50,7 +50,8 @@ class LostLocksTest {
             });
             library.locks().onOverflow();
 
-            assertThat(client.call("store.execute", "{\"query\": \"" + query + "\"}").error())
+            assertThat(client.call("store.execute", "{\"query\": \"" + query + "\"}")
+                            .error())
                     .contains(REMEDY);
         }
         released.join();

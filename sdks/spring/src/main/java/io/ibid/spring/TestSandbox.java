@@ -1,7 +1,5 @@
 package io.ibid.spring;
 
-import org.springframework.util.ClassUtils;
-import java.util.List;
 import io.ibid.peer.sdk.Sandbox;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -10,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
@@ -21,6 +20,7 @@ import org.springframework.beans.factory.config.InstantiationAwareBeanPostProces
 import org.springframework.beans.factory.support.SimpleInstantiationStrategy;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.FileSystemUtils;
 
 /**
@@ -117,7 +117,8 @@ final class TestSandbox implements BeanFactoryPostProcessor, PriorityOrdered, Sa
     /** A runner, a listener or a service may open a database long after its creation, and on any thread. */
     private boolean isCalledByBean() {
         List<Class<?>> callers = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-                .walk(frames -> frames.<Class<?>>map(StackWalker.StackFrame::getDeclaringClass).toList());
+                .walk(frames -> frames.<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
+                        .toList());
         boolean isPlainTest = !IS_IN_SPRING_TEST.get()
                 && hasCallerIn(callers, "org.junit.")
                 && !hasCallerIn(callers, "org.springframework.test.");

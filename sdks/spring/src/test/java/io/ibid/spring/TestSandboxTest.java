@@ -2,9 +2,6 @@ package io.ibid.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.springframework.util.function.ThrowingFunction;
-import org.springframework.boot.ApplicationRunner;
-import java.util.concurrent.atomic.AtomicReference;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
@@ -13,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.TestConfiguration;
@@ -30,6 +29,7 @@ import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.TestPropertySource;
+import org.springframework.util.function.ThrowingFunction;
 
 /** Drives the contexts of test classes as Spring does. The file real-data.properties names a folder, a server and a peer. */
 final class TestSandboxTest {
@@ -246,7 +246,8 @@ final class TestSandboxTest {
         TestContextManager manager = new TestContextManager(tests);
         manager.getTestContext().getApplicationContext();
         try (Ditto ditto = opening.apply(manager)) {
-            return ditto.sync.isActive() || ditto.getAbsolutePersistenceDirectory().endsWith("real");
+            return ditto.sync.isActive()
+                    || ditto.getAbsolutePersistenceDirectory().endsWith("real");
         } finally {
             manager.getTestContext().markApplicationContextDirty(null);
         }
@@ -258,7 +259,8 @@ final class TestSandboxTest {
 
     @Test
     void a_runner_reaches_no_real_data() {
-        assertThat(reachesRealData(WithRunner.class, manager -> (Ditto) bean(manager, AtomicReference.class).get()))
+        assertThat(reachesRealData(WithRunner.class, manager ->
+                        (Ditto) bean(manager, AtomicReference.class).get()))
                 .isFalse();
     }
 
@@ -277,9 +279,11 @@ final class TestSandboxTest {
 
     @Test
     void a_service_on_its_own_thread_reaches_no_real_data() {
-        assertThat(reachesRealData(WithService.class, manager -> CompletableFuture.supplyAsync(
-                                bean(manager, LazyService.class)::open, task -> new Thread(task).start())
-                        .join()))
+        assertThat(reachesRealData(
+                        WithService.class,
+                        manager -> CompletableFuture.supplyAsync(
+                                        bean(manager, LazyService.class)::open, task -> new Thread(task).start())
+                                .join()))
                 .isFalse();
     }
 

@@ -57,8 +57,7 @@ final class Intent {
     /** Whether this intent does away with the value that another has entered. A save replaces only what it has read. */
     boolean replaces(Intent other, String path) {
         boolean meansValue = read == null || Objects.equals(read.get(path), other.entered.get(path));
-        return follows(other)
-                && (entered.containsKey(path) || removesReadValue(path) ? meansValue : removes(path));
+        return follows(other) && (entered.containsKey(path) || removesReadValue(path) ? meansValue : removes(path));
     }
 
     /** Whether a save removes this very field, and not the line or the order around it. */

@@ -1,6 +1,5 @@
 package io.ibid.simulation.intent;
 
-import java.util.function.BiFunction;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.intent.OrderDraft.OrderEdit;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -98,7 +98,10 @@ final class OrderUser {
     }
 
     private Runnable openForm(
-            OrderHistory order, SplittableRandom random, int serial, BiFunction<UserTurn, Value.Struct, OrderDraft> edits) {
+            OrderHistory order,
+            SplittableRandom random,
+            int serial,
+            BiFunction<UserTurn, Value.Struct, OrderDraft> edits) {
         List<Consumer<OrderScreen>> save = new ArrayList<>();
         visit(order, screen -> {
             UserTurn turn = new UserTurn(screen, random, serial);

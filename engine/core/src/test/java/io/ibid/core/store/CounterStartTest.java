@@ -3,7 +3,6 @@ package io.ibid.core.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.store.change.Reception;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The start values and the increments of a counter that two tills, a and b, and a server, s, write. */
 @Tag("slow")

@@ -3,11 +3,11 @@ package io.ibid.core.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.stream.Collectors;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.plan.StatementOptions;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -229,7 +229,8 @@ class SaveTest {
 
     @Test
     void the_removal_of_a_large_map_spares_a_losing_edit() {
-        String keys = IntStream.range(0, 20).mapToObj(key -> ",'n" + key + "':0").collect(Collectors.joining());
+        String keys =
+                IntStream.range(0, 20).mapToObj(key -> ",'n" + key + "':0").collect(Collectors.joining());
         ListPeer ann = new ListPeer(1, "MAP").insert("{'k':2" + keys + "}");
         ListPeer bob = new ListPeer(2, "MAP");
         ann.run(save("{'k':1}", "{'k':3}"));

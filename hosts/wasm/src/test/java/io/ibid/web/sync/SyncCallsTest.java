@@ -5,11 +5,11 @@ import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.runtime.calls.tabs.QueuedSaves;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.tabs.LastLogout;
+import io.ibid.runtime.calls.tabs.QueuedSaves;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.Logins;
 import io.ibid.web.TestEngine;

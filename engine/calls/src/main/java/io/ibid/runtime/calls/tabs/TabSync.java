@@ -1,6 +1,5 @@
 package io.ibid.runtime.calls.tabs;
 
-import java.util.List;
 import io.ibid.core.env.Timers;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.calls.AuthCalls;
@@ -10,6 +9,7 @@ import io.ibid.runtime.login.LoginOutcome;
 import io.ibid.runtime.sync.SetterOrder;
 import io.ibid.runtime.sync.SyncLifecycle;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

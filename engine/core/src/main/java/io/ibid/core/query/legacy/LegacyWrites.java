@@ -21,7 +21,8 @@ public final class LegacyWrites {
     public static String upsert(String collection, SortedMap<Path, FieldType> types) {
         // This API has no other way to load a count again, so its upsert sets a stored counter as an import does.
         String directive = types.containsValue(FieldType.PN_COUNTER) ? "/*+ {\"#restart_counters\": true} */ " : "";
-        return directive + "INSERT INTO " + declared(collection, types) + " DOCUMENTS (:value) ON ID CONFLICT DO UPDATE";
+        return directive + "INSERT INTO " + declared(collection, types)
+                + " DOCUMENTS (:value) ON ID CONFLICT DO UPDATE";
     }
 
     public static String set(String collection, Path path, FieldType type) {

@@ -233,12 +233,15 @@ public final class Binder {
         }
         for (Term term : terms) {
             if (head.equals(term.hiddenName())) {
-                if (preparation.isWriting() && outer == null && names.size() > 1 && !term.typing().hasSchema()) {
+                if (preparation.isWriting()
+                        && outer == null
+                        && names.size() > 1
+                        && !term.typing().hasSchema()) {
                     Path meant = new Path(names.subList(1, names.size()));
                     throw error(
                             QUERY_INVALID,
-                            head + " has the alias " + term.alias() + " here; write " + term.alias() + "." + meant + ", or "
-                                    + term.alias() + "." + new Path(names) + " for a field of that name",
+                            head + " has the alias " + term.alias() + " here; write " + term.alias() + "." + meant
+                                    + ", or " + term.alias() + "." + new Path(names) + " for a field of that name",
                             at);
                 }
                 preparation

@@ -7,8 +7,6 @@ import static io.ibid.core.query.save.CopyValues.isAbsent;
 import static io.ibid.core.query.save.CopyValues.isStillStored;
 import static io.ibid.core.query.save.CopyValues.namesOf;
 
-import java.util.stream.Stream;
-import io.ibid.core.value.ValueOrder;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.list.ListReplay;
@@ -20,12 +18,14 @@ import io.ibid.core.query.schema.TokenShape;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import io.ibid.core.value.ValueOrder;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,14 +121,19 @@ final class ThreeWayMerge {
         if (conflicts == null) {
             conflicts = new TreeMap<>(ValueOrder.TOTAL);
             for (Value conflict : elementsOf(field.row().conflicts())) {
-                conflicts.put(fieldsOf(conflict).get("path"), elementsOf(fieldsOf(conflict).get("values")));
+                conflicts.put(
+                        fieldsOf(conflict).get("path"),
+                        elementsOf(fieldsOf(conflict).get("values")));
             }
         }
-        Value path = new Value.Array(field.path().keys().stream().<Value>map(Value::of).toList());
+        Value path = new Value.Array(
+                field.path().keys().stream().<Value>map(Value::of).toList());
         List<Value> siblings = conflicts.getOrDefault(path, List.of());
         return siblings.stream()
                 .skip(1)
-                .filter(sibling -> fieldsOf(sibling).get("type").equals(fieldsOf(siblings.getFirst()).get("type")))
+                .filter(sibling -> fieldsOf(sibling)
+                        .get("type")
+                        .equals(fieldsOf(siblings.getFirst()).get("type")))
                 .map(sibling -> fieldsOf(sibling).get("value"));
     }
 
@@ -149,7 +154,8 @@ final class ThreeWayMerge {
             return edited;
         }
         if (field.storedType() == FieldType.COUNTER && areEqual(edited, baseOf(field))) {
-            report.staysChanged(field, field.stored()); // the start is there already, and the counts since then must stay
+            report.staysChanged(
+                    field, field.stored()); // the start is there already, and the counts since then must stay
             return field.stored();
         }
         report.warn(field, "this save replaces that count, since it adds the element");

@@ -1,6 +1,5 @@
 package io.ibid.core.store.record;
 
-import io.ibid.core.value.ValueOrder;
 import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.Node;
 import io.ibid.core.error.ErrorCode;
@@ -11,6 +10,7 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import io.ibid.core.value.ValueOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
