@@ -28,13 +28,18 @@ public final class ApiKey {
     /**
      * Hashes a key.
      *
-     * @throws IbidException if the key is too short
+     * @throws IbidException if the key is too short, or no header could carry it
      */
     public static ApiKey of(String text) {
         if (!API_KEY_MIN_CHARS.isReachedBy(text.length())) {
             throw new IbidException(
                     ErrorCode.VALIDATION,
                     "an API key must have at least " + API_KEY_MIN_CHARS.value() + " characters, not " + text.length());
+        }
+        if (!text.equals(text.strip()) || text.chars().anyMatch(c -> c < ' ' || c > '~')) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION,
+                    "an API key travels in an HTTP header, so it must be printable ASCII without a space at either end");
         }
         return new ApiKey(sha256(text));
     }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,14 @@ final class ApiKeyTest {
                 .isInstanceOf(IbidException.class)
                 .hasMessage("an API key must have at least 16 characters, not 15");
         assertThatCode(() -> ApiKey.of("1234567890123456")).doesNotThrowAnyException();
+    }
+
+    @Test
+    void a_key_that_no_header_can_carry_is_refused() {
+        for (String key : List.of("pass wörd of 16 characters", "1234567890123456 ", "12345678\n90123456")) {
+            assertThatThrownBy(() -> ApiKey.of(key)).hasMessageContaining("printable ASCII");
+        }
+        assertThatCode(() -> ApiKey.of("pass word of 16 characters")).doesNotThrowAnyException();
     }
 
     @Test
