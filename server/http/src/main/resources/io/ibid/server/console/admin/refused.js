@@ -1,5 +1,4 @@
 import { request } from '../api.js';
-import { withLists } from '../data/lists.js';
 import { plural } from '../format.js';
 import { useLoad } from '../hooks.js';
 import { html } from '../html.js';
@@ -10,11 +9,11 @@ import { Age, RemoveButton, ResourceTable } from './parts.js';
 const PATH = 'api/v5/refused';
 const POLL_MS = 5000;
 
-/** Shows the fields in which a document differs from its other version, with its lists as arrays. */
+/** Shows the fields in which a document differs from its other version. A list keeps its stored form, because an array could hide a part of the change. */
 function Version({ value, other, absent }) {
-  if (value === null) return html`<span class="muted">${absent}</span>`;
+  if (value === null) return html`<span class="muted nowrap">${absent}</span>`;
   const differing = Object.entries(value).filter(([name, field]) => name !== '_id' && !isEqual(field, fieldOf(other ?? {}, name)));
-  return html`<${JsonValue} value=${withLists(Object.fromEntries(differing), null, () => false).document} limit=${Infinity} />`;
+  return html`<${JsonValue} value=${Object.fromEntries(differing)} limit=${Infinity} />`;
 }
 
 function Actions({ row, onDecided }) {
