@@ -79,8 +79,11 @@ public final class KilledLists implements AutoCloseable {
     private Map<String, ListProcess> startAndConverge(Map<String, Command> apps) throws IOException {
         Map<String, ListProcess> runs = new TreeMap<>();
         for (var app : apps.entrySet()) {
+            runs.put(app.getKey(), new ListProcess(start(app.getValue())));
+        }
+        for (var app : runs.entrySet()) {
             String name = app.getKey();
-            ListProcess run = new ListProcess(start(app.getValue()));
+            ListProcess run = app.getValue();
             // The app shows its own writes before it syncs, because the server's copy would hide a loss on the device.
             run.awaitTitles(acknowledged.stream()
                     .filter(title -> title.startsWith(name))
@@ -88,7 +91,6 @@ public final class KilledLists implements AutoCloseable {
             run.send("sync");
             sendWrite(name, run);
             acknowledged.add(run.readSaved());
-            runs.put(name, run);
         }
         runs.values().forEach(run -> run.awaitTitles(acknowledged));
         return runs;

@@ -6,6 +6,7 @@ import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.scenarios.KilledLists;
 import io.ibid.scenarios.ListProcess;
 import io.ibid.scenarios.ShopServer;
+import io.ibid.scenarios.swift.SwiftSdk;
 import io.ibid.testkit.Checkout;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.FreePort;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A bundle of React Native and a Java app share one list, and each is killed while it writes. */
+/** A bundle of React Native, a Swift program with the query builder and a Java app share one list, and each is killed while it writes. */
 @Tag("long")
 final class MixedListTest {
     @TempDir
@@ -76,6 +77,7 @@ final class MixedListTest {
         Map<String, Command> apps = new TreeMap<>();
         apps.put("react", new ReactNativeSdk().program("sharedList"));
         apps.put("java", java());
+        apps.put("swift", new SwiftSdk().sharedList());
         for (var app : apps.entrySet()) {
             app.getValue().in(Files.createDirectories(folder.resolve(app.getKey())));
         }
