@@ -55,8 +55,10 @@ final class CarelessWriter {
         Map<String, Literal> fields = fields(document);
         fields.put("undeclared", value(null));
         Literal all = map(fields);
-        return "INSERT INTO COLLECTION work " + all.type().substring("MAP".length()) + " DOCUMENTS ({'_id': " + id
-                + ", " + all.text().substring(1) + ") ON ID CONFLICT DO UPDATE";
+        // Only an import may overwrite a PN counter.
+        return "/*+ {\"#restart_counters\": true} */ INSERT INTO COLLECTION work "
+                + all.type().substring("MAP".length()) + " DOCUMENTS ({'_id': " + id + ", "
+                + all.text().substring(1) + ") ON ID CONFLICT DO UPDATE";
     }
 
     private Literal value(@Nullable FieldShape declared) {

@@ -115,13 +115,8 @@ public final class Edit implements FieldWriter {
      * @param isDeclaredName as for {@link #create}
      */
     public void insertTotals(boolean hideHusks, Predicate<Path> isDeclaredName) {
-        shareTotals(isDeclaredName);
-        insert(hideHusks);
-    }
-
-    /** Lets a new PN counter take its number as a start value, as in {@link #insertTotals}. */
-    public void shareTotals(Predicate<Path> isDeclaredName) {
         sharedTotals = isDeclaredName;
+        insert(hideHusks);
     }
 
     /**
@@ -400,6 +395,15 @@ public final class Edit implements FieldWriter {
             }
         }
         write(key, cells, new Cell.PnCounter(increment));
+    }
+
+    /** Creates an absent PN counter with a start value. Returns false, and writes nothing, if it cannot get one. */
+    public boolean pnStart(Path path, Value number) {
+        boolean hasStart = shareStart(slotKey(path, FieldType.PN_COUNTER), Dot.ZERO, number, anyPath -> true);
+        if (hasStart) {
+            pnIncrement(path, Value.of(0));
+        }
+        return hasStart;
     }
 
     @Override

@@ -272,6 +272,19 @@ class CounterStartTest {
         a_pn_counter_has_one_start_value(count, steps);
     }
 
+    @Test
+    void concurrent_first_assignments_in_a_map_of_pn_counters_do_not_add_up() {
+        ListPeer one = new ListPeer(1, "MAP OF PN_COUNTER").insert("{}");
+        ListPeer two = new ListPeer(2, "MAP OF PN_COUNTER");
+        two.syncWith(one);
+        for (int key = 0; key < 40; key++) { // more keys than get a start cell
+            one.run("UPDATE c SET items.k" + key + " = 5");
+            two.run("UPDATE c SET items.k" + key + " = 5");
+        }
+        one.syncWith(two);
+        assertThat(one.run("SELECT [items.k0, items.k39] FROM c")).isEqualTo("[5,5]");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"a sets 50", "a upserts 50"})
     void a_declared_pn_counter_cannot_be_set_to_another_count(String step) {

@@ -66,8 +66,11 @@ record CounterWriter(Edit edit, Typing typing) {
                             + " Write APPLY " + path + " PN_INCREMENT BY the difference, or use a COUNTER");
         }
         unsetNumber(path, FieldType.PN_COUNTER);
-        edit.shareTotals(typing::declaresByName);
-        edit.pnSet(path, number);
+        if (counter != null) {
+            edit.pnSet(path, number);
+        } else if (!edit.pnStart(path, number)) {
+            edit.set(path, number); // the first increment starts from this register
+        }
     }
 
     static boolean hasCount(Node counter, Value number) {
