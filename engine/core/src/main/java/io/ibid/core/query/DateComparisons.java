@@ -47,7 +47,16 @@ final class DateComparisons {
     }
 
     private boolean mayOrderDates(Expression a, Expression b) {
-        return date(a) != null || date(b) != null || (a instanceof Expression.Field && b instanceof Expression.Field);
+        return date(a) != null || date(b) != null || (mayBeStoredDate(a) && mayBeStoredDate(b));
+    }
+
+    /** An operand with an order of its own is left out, because each level would multiply the size of the text. */
+    private static boolean mayBeStoredDate(Expression operand) {
+        return !Compiler.isRowIndependent(operand)
+                && !Trees.any(
+                        operand,
+                        node -> node instanceof Expression.Between
+                                || (node instanceof Expression.Operation inner && isOrder(inner.operator())));
     }
 
     private @Nullable Value date(Expression operand) {

@@ -103,6 +103,8 @@ class DateOrderTest {
             at NOT BETWEEN '2026-08-21T15:00:00Z' AND '2026-08-21T17:00:00Z'   | 2
             _id > 0 AND at < date_add('2026-08-21T10:00:00Z', 'hour', 10)      | 1
             at < due                                                           | 1
+            ifmissing(shipped, at) < due                                       | 1
+            ANY d IN [due] SATISFIES at < d END                                | 1
             """)
     void scans_indexes_and_subscriptions_compare_by_time(String condition, String expected) {
         String documents = TOKYO_FIRST.replace("}", ", \"due\": \"2026-08-21T20:00:00Z\"}");
