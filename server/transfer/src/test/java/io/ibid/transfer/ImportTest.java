@@ -172,6 +172,14 @@ class ImportTest {
         assertWarning("f.csv, line 3: the text is not valid UTF-8, and is imported with U+FFFD");
     }
 
+    @Test
+    void mostly_damaged_utf8_is_not_taken_for_another_encoding() throws IOException {
+        byte[] bytes = "_id\nCafé\nT??\n".getBytes(StandardCharsets.UTF_8);
+        bytes[bytes.length - 3] = bytes[bytes.length - 2] = (byte) 0xe9;
+
+        assertRefused(db.write("f.csv", bytes), ImportOptions.into(collection), "line 3: the text is not valid UTF-8");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"macintosh", "mac-roman", "MacRoman"})
     void mac_roman_has_its_usual_names(String name) {

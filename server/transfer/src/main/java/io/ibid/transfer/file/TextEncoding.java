@@ -47,7 +47,7 @@ public final class TextEncoding {
      */
     public static Charset of(byte[] sample, boolean isWhole) throws IOException {
         Charset unicode = ofUnicode(sample);
-        if (!unicode.equals(UTF_8) || isMostlyUtf8(sample, isWhole)) {
+        if (!unicode.equals(UTF_8) || mayBeUtf8(sample, isWhole)) {
             return unicode;
         }
         if (ENGLISH.matcher(new String(sample, WINDOWS)).matches()) {
@@ -81,13 +81,13 @@ public final class TextEncoding {
         }
     }
 
-    /** Tika takes some valid UTF-8 for another encoding, and so must not see it. */
-    private static boolean isMostlyUtf8(byte[] sample, boolean isWhole) {
+    /** Tika takes some UTF-8 for another encoding, and so must not see a sample with any valid character beyond ASCII. */
+    private static boolean mayBeUtf8(byte[] sample, boolean isWhole) {
         String text = new String(sample, UTF_8);
         long invalid = text.chars().filter(unit -> unit == '\uFFFD').count();
         long valid = text.chars().filter(unit -> unit >= 0x80).count() - invalid;
         boolean isCut = !isWhole && text.endsWith("\uFFFD");
-        return valid >= invalid - (isCut ? 1 : 0) || Arrays.equals(text.getBytes(UTF_8), sample);
+        return valid > 0 || invalid <= (isCut ? 1 : 0) || Arrays.equals(text.getBytes(UTF_8), sample);
     }
 
     /** Returns the warning about a file whose encoding is a guess. It shows a word by which the user can check that. */
