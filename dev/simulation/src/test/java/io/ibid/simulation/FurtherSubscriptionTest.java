@@ -159,6 +159,18 @@ class FurtherSubscriptionTest {
     }
 
     @Test
+    void a_document_leaves_one_of_many_subscriptions() {
+        Tasks tasks = new Tasks(new Lab(), 40, true);
+        IntStream.range(0, 40).forEach(tasks::subscribeTo);
+        tasks.lab.run(5_000);
+
+        tasks.lab.write(tasks.server, t -> Lab.set(t, "tasks", "t7", "k", -2));
+        tasks.lab.run(5_000);
+
+        assertThat(Lab.field(tasks.device, "tasks", "t7", "k")).isEqualTo("-2");
+    }
+
+    @Test
     void a_copy_that_only_the_returning_subscription_selects_is_still_corrected() {
         Tasks tasks = new Tasks(new Lab(), 200, true).holdingAll();
         Lab lab = tasks.lab;

@@ -119,8 +119,13 @@ final class BlobWork implements UndeliveredSource {
     }
 
     @Override
+    public boolean mayHaveObstacle() {
+        return !attachments.damaged().isEmpty() || !attachments.tooLargeForServer().isEmpty();
+    }
+
+    @Override
     public @Nullable Undelivered obstacle(Published now, long commit) {
-        if (attachments.damaged().isEmpty() && attachments.tooLargeForServer().isEmpty()) {
+        if (!mayHaveObstacle()) {
             return null;
         }
         UndeliveredBlobTable entries = new UndeliveredBlobTable(now.image());

@@ -26,6 +26,11 @@ public interface UndeliveredSource {
         return false;
     }
 
+    /** Returns false only if no commit has an {@link #obstacle}. */
+    default boolean mayHaveObstacle() {
+        return false;
+    }
+
     /**
      * Returns work that keeps this commit from reaching a server until a person acts, or null. The documents that a
      * server has refused are in its set-aside list instead.

@@ -103,7 +103,7 @@ public record ResumeToken(
     private static final int FORMAT_WITHOUT_COMPARED = 3;
 
     public ResumeToken {
-        complete = Collections.unmodifiableSortedSet(new TreeSet<>(complete));
+        complete = CompleteQueries.of(complete);
         tags = copy(tags);
         parked = copy(parked);
     }
@@ -122,7 +122,8 @@ public record ResumeToken(
     }
 
     public byte[] encode() {
-        ByteWriter out = new ByteWriter(128);
+        byte[] queries = CompleteQueries.of(complete).encoded();
+        ByteWriter out = new ByteWriter(128 + queries.length);
         DocumentKey evicted = unreported.document();
         out.u8(evicted == null ? FORMAT : FORMAT_WITH_EVICTED_DOCUMENT)
                 .varint(commit)
@@ -131,8 +132,7 @@ public record ResumeToken(
         if (evicted != null) {
             out.text(evicted.collection()).blob(evicted.id().bytes());
         }
-        out.varint(complete.size());
-        complete.forEach(key -> write(out, key));
+        out.bytes(queries);
         out.varint(tags.size());
         tags.forEach((collection, tag) -> out.text(collection).fixed64(tag));
         out.varint(parked.size());
@@ -168,7 +168,7 @@ public record ResumeToken(
                 baseline == 0 ? stored : baseline, document, readAt, in.fixed32(), null, baseline);
     }
 
-    private static void write(ByteWriter out, QueryKey key) {
+    static void write(ByteWriter out, QueryKey key) {
         out.text(key.text());
         Cbor.write(out, key.arguments());
     }
@@ -265,7 +265,8 @@ public record ResumeToken(
 
     private SortedMap<QueryKey, ParkedPosition> parkAllExcept(SortedSet<QueryKey> nowComplete, long nowMs) {
         SortedMap<QueryKey, ParkedPosition> nowParked = new TreeMap<>(parked);
-        for (QueryKey key : complete) {
+        SortedSet<QueryKey> mayHaveEnded = nowComplete.containsAll(complete) ? Collections.emptySortedSet() : complete;
+        for (QueryKey key : mayHaveEnded) {
             // A server always wants everything.
             if (!nowComplete.contains(key) && !key.isEverything()) {
                 nowParked.put(

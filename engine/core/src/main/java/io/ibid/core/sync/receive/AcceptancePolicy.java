@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AcceptancePolicy implements Reception {
     private final Access access;
+    private final ReceiverRegistry registry;
     private final Login loginAtStart;
     private final Permissions ownRightsAtStart;
     private final Permissions remoteRightsAtStart;
@@ -64,7 +65,7 @@ final class AcceptancePolicy implements Reception {
     AcceptancePolicy(ReceiveContext context, RefusalKeeper.Collector refusedWork) {
         this.refusedWork = refusedWork;
         SyncHost host = context.host();
-        SortedSet<QueryKey> complete = context.registry().causallyCompleteQueries();
+        registry = context.registry();
         access = host.access();
         loginAtStart = access.login();
         ownRightsAtStart = access.ownPermissions();
@@ -74,9 +75,9 @@ final class AcceptancePolicy implements Reception {
         skippedVersions = context.progress().skippedVersions();
 
         resurrects = host.tombstones().resurrects() || remote.resurrects();
-        hasEverything = access.serves(remote) && complete.contains(QueryKey.EVERYTHING);
+        hasEverything = access.serves(remote) && registry.isCausallyComplete(QueryKey.EVERYTHING);
         for (SubscriptionQuery query : context.wanted()) {
-            if (query.isUnfiltered() && complete.contains(QueryKey.of(query))) {
+            if (query.isUnfiltered() && registry.isCausallyComplete(QueryKey.of(query))) {
                 completeCollections.add(query.collection());
             }
             queries.computeIfAbsent(query.collection(), name -> new ArrayList<>())
@@ -183,7 +184,7 @@ final class AcceptancePolicy implements Reception {
     @Override
     public boolean selects(String collection, Row row) {
         return matchers.computeIfAbsent(
-                        collection, name -> new SubscriptionMatcher(queries.getOrDefault(name, List.of())))
+                        collection, name -> registry.matcherOf(name, queries.getOrDefault(name, List.of())))
                 .matches(row);
     }
 

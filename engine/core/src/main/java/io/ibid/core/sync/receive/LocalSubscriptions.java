@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.sync.progress.CompleteQueries;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.progress.ResumeToken;
@@ -24,6 +25,9 @@ final class LocalSubscriptions {
 
     /** Ordered by id. Holds the wanted queries, and the cancelled ones that a coming CUT may still cover. */
     private List<Subscription> subscriptions = List.of();
+
+    /** The wanted queries of the current revision, which most units complete; null until they are needed. */
+    private @Nullable CompleteQueries allWanted;
 
     private long revision;
     private long lastId;
@@ -93,6 +97,7 @@ final class LocalSubscriptions {
         List<Message.Subs> messages = new ArrayList<>();
         while (revision == 0 || !missing.isEmpty() || !removed.isEmpty()) {
             revision++;
+            allWanted = null;
             messages.add(new Message.Subs(revision, addFitting(missing, token, next), removed));
             removed = List.of();
         }
@@ -150,6 +155,16 @@ final class LocalSubscriptions {
      * accepted, so no CUT advances those.
      */
     SortedSet<QueryKey> wantedAt(long someRevision, SortedSet<Long> exceptIds) {
+        if (someRevision == revision && exceptIds.isEmpty()) {
+            if (allWanted == null) {
+                allWanted = CompleteQueries.of(collectWantedAt(revision, exceptIds));
+            }
+            return allWanted;
+        }
+        return collectWantedAt(someRevision, exceptIds);
+    }
+
+    private SortedSet<QueryKey> collectWantedAt(long someRevision, SortedSet<Long> exceptIds) {
         SortedSet<QueryKey> keys = new TreeSet<>();
         for (Subscription subscription : subscriptions) {
             if (subscription.addedIn <= someRevision

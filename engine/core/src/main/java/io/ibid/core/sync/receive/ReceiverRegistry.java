@@ -1,5 +1,7 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.SubscriptionMatcher;
 import io.ibid.core.auth.SetMembers;
 import io.ibid.core.env.Env;
 import io.ibid.core.storage.Batch;
@@ -38,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 /** The state that all {@link Receiver}s of one database share, or that outlives their sessions. Loop only. */
 public final class ReceiverRegistry {
     private final TokenCache tokens;
+    private final Map<String, SubscriptionMatcher> matchers = new TreeMap<>();
     private final StagingStorage staging;
     private final InterruptedTransfers interrupted;
     private final ProgressiveSync progressiveSync;
@@ -277,11 +280,19 @@ public final class ReceiverRegistry {
         return history;
     }
 
-    /** Returns the complete queries without those that a progressive backfill has taken out of causal order. */
-    SortedSet<QueryKey> causallyCompleteQueries() {
-        SortedSet<QueryKey> complete = tokens.complete();
-        complete.removeIf(progressiveSync::includes);
-        return complete;
+    /** Returns whether some sender has completed the query, and no progressive sync shows it in parts. */
+    boolean isCausallyComplete(QueryKey query) {
+        return tokens.isComplete(query) && !progressiveSync.includes(query);
+    }
+
+    /** Returns a matcher for all queries of a collection, which later units use again. Only under the write lock. */
+    SubscriptionMatcher matcherOf(String collection, List<SubscriptionQuery> queries) {
+        SubscriptionMatcher matcher = matchers.get(collection);
+        if (matcher == null || !matcher.queries().equals(queries)) {
+            matcher = new SubscriptionMatcher(queries);
+            matchers.put(collection, matcher);
+        }
+        return matcher;
     }
 
     /** Sets whether the backfills that start from now on may become visible in batches. */

@@ -1,5 +1,9 @@
 package io.ibid.core.sync.send;
 
+import java.util.LinkedHashMap;
+import io.ibid.core.sync.subscription.Selection;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.PredicateIndex;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -35,12 +39,18 @@ final class LaneSubscriptions {
     /** The {@link #baseCommit} of a document that no subscription selects. */
     static final long NOT_SELECTED = -1;
 
+    /** Fewer subscriptions to a collection are tested one by one. */
+    private static final int INDEXED_SUBSCRIPTIONS_MIN = 16;
+
     /** By ascending id. Immutable, since {@link #selection} passes it to other threads. */
     private List<RemoteSubscription> all = List.of();
 
     private Map<String, List<RemoteSubscription>> byCollection = Collections.emptyMap();
 
     private List<DocumentKey> pinned = List.of();
+
+    /** The indexes of the collections that have many subscriptions. Filled on demand. */
+    private final Map<String, Map<Typing, PredicateIndex<RemoteSubscription>>> indexes = new TreeMap<>();
 
     /** The wildcard subscription, or nothing. */
     private List<RemoteSubscription> wildcard = List.of();
@@ -79,6 +89,7 @@ final class LaneSubscriptions {
 
     private void index(List<RemoteSubscription> subscriptions) {
         all = subscriptions;
+        indexes.clear();
         wildcard = List.of();
         SortedMap<String, List<RemoteSubscription>> index = new TreeMap<>();
         for (RemoteSubscription subscription : all) {
@@ -142,6 +153,27 @@ final class LaneSubscriptions {
         return named.isEmpty()
                 ? wildcard
                 : Stream.concat(wildcard.stream(), named.stream()).toList();
+    }
+
+    /** Returns those of the subscriptions {@link #on} the collection that may select the record, some repeatedly. */
+    private List<RemoteSubscription> candidates(String collection, Record record) {
+        if (naming(collection).size() < INDEXED_SUBSCRIPTIONS_MIN) {
+            return on(collection);
+        }
+        List<RemoteSubscription> found = new ArrayList<>(carriesWildcardFor(collection) ? wildcard : List.of());
+        indexes.computeIfAbsent(collection, this::indexByTyping)
+                .forEach((typing, index) -> index.find(null, Selection.row(record, typing), found::add));
+        return found;
+    }
+
+    private Map<Typing, PredicateIndex<RemoteSubscription>> indexByTyping(String collection) {
+        Map<Typing, PredicateIndex<RemoteSubscription>> byTyping = new LinkedHashMap<>();
+        for (RemoteSubscription member : naming(collection)) {
+            SubscriptionQuery query = Objects.requireNonNull(member.query());
+            PredicateIndex<RemoteSubscription> index = byTyping.computeIfAbsent(query.typing(), any -> new PredicateIndex<>());
+            index.add(member, index.leastShared(query.criteria()));
+        }
+        return byTyping;
     }
 
     boolean isEmpty() {
@@ -298,7 +330,14 @@ final class LaneSubscriptions {
      * @param isBack whether the document was evicted here, so that the remote peer may hold any earlier version
      */
     boolean isDeparture(DocumentKey key, @Nullable Record before, @Nullable Record after, boolean isBack) {
-        for (RemoteSubscription subscription : naming(key.collection())) {
+        if (!isBack && before == null) {
+            return false;
+        }
+        List<RemoteSubscription> tested = before != null && !isBack ? candidates(key.collection(), before) : naming(key.collection());
+        for (RemoteSubscription subscription : tested) {
+            if (subscription.query() == null) {
+                continue; // no document can leave the wildcard
+            }
             boolean wasSelected =
                     (isBack && subscription.maySelect(key.id())) || (before != null && subscription.selects(before));
             if (wasSelected && (after == null || !subscription.selects(after))) {
@@ -309,8 +348,11 @@ final class LaneSubscriptions {
     }
 
     boolean selects(String collection, @Nullable Record record) {
-        for (RemoteSubscription subscription : on(collection)) {
-            if (record != null && subscription.selects(record)) {
+        if (record == null) {
+            return false;
+        }
+        for (RemoteSubscription subscription : candidates(collection, record)) {
+            if (subscription.selects(record)) {
                 return true;
             }
         }
@@ -323,7 +365,7 @@ final class LaneSubscriptions {
      */
     boolean backfills(Record record) {
         String collection = record.key().collection();
-        return on(collection).stream()
+        return candidates(collection, record).stream()
                 .anyMatch(subscription -> subscription.isInFullBackfill(collection) && subscription.selects(record));
     }
 
@@ -388,7 +430,7 @@ final class LaneSubscriptions {
      */
     long baseCommit(String collection, Record record) {
         long base = NOT_SELECTED;
-        for (RemoteSubscription subscription : on(collection)) {
+        for (RemoteSubscription subscription : candidates(collection, record)) {
             if (subscription.since(collection) > base && subscription.selects(record)) {
                 base = subscription.since(collection);
             }

@@ -53,6 +53,8 @@ public final class CommitOutcomes {
     /** @param mark the last commit that the remote peer has in spite of the refusal */
     private record StandingRefusal(DocumentKey document, SetAsideReason reason, long mark) {}
 
+    private static final Outcome WAITING = new Outcome.Waiting();
+
     private final SyncHost host;
     private final SyncStatus status;
     private final SortedMap<PeerKey, Session> sessions;
@@ -60,6 +62,7 @@ public final class CommitOutcomes {
     // Read on first use, so that many waits cost little more than one.
     private final SortedMap<PeerKey, List<StandingRefusal>> refusals = new TreeMap<>();
     private @Nullable List<LostRange> lostRanges;
+    private @Nullable Long plainlyWaitsAfter;
 
     /** @param sessions the open session of each remote peer that has one */
     CommitOutcomes(SyncHost host, SyncStatus status, SortedMap<PeerKey, Session> sessions) {
@@ -70,6 +73,9 @@ public final class CommitOutcomes {
 
     /** @param peerKey null for any server */
     public Outcome of(long commit, @Nullable String peerKey) {
+        if (commit > plainlyWaitsAfter()) {
+            return WAITING;
+        }
         try (Published now = host.published()) {
             String loss = loss(now, commit);
             if (loss == null && status.hasArrived(commit, peerKey)) {
@@ -77,19 +83,39 @@ public final class CommitOutcomes {
             }
             String cause = loss == null ? obstacle(now, commit, peerKey) : loss;
             return cause == null
-                    ? new Outcome.Waiting()
+                    ? WAITING
                     : new Outcome.Failed("The wait for commit " + commit + " has failed, because " + cause);
         }
     }
 
+    /**
+     * Returns a commit after which nothing has arrived and nothing can fail. An offline app may have thousands of waits,
+     * and each of its commits asks for all of them.
+     */
+    private long plainlyWaitsAfter() {
+        if (plainlyWaitsAfter == null) {
+            try (Published now = host.published()) {
+                boolean mayFail = !lostRanges(now).isEmpty()
+                        || status.undelivered().mayHaveObstacle()
+                        || host.peers().all().stream().anyMatch(peer -> !peer.setAside().outgoing().isEmpty());
+                plainlyWaitsAfter = mayFail ? Long.MAX_VALUE : status.greatestSyncedCommit();
+            }
+        }
+        return plainlyWaitsAfter;
+    }
+
     // ---- work that is gone
 
-    private @Nullable String loss(Published now, long commit) {
+    private List<LostRange> lostRanges(Published now) {
         if (lostRanges == null) {
             lostRanges = new ArrayList<>(LostCommits.of(now.image().snapshot()));
             lostRanges.addAll(lostByEarlierUsers(now));
         }
-        for (LostRange range : lostRanges.reversed()) {
+        return lostRanges;
+    }
+
+    private @Nullable String loss(Published now, long commit) {
+        for (LostRange range : lostRanges(now).reversed()) {
             DocumentKey document = range.document();
             if (range.reason() == LostCommits.Reason.DAMAGED) {
                 // Damage may also have destroyed the newest commits altogether.

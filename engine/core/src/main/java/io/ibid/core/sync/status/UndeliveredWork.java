@@ -60,6 +60,11 @@ public final class UndeliveredWork implements UndeliveredSource {
     }
 
     @Override
+    public boolean mayHaveObstacle() {
+        return sources.stream().anyMatch(UndeliveredSource::mayHaveObstacle);
+    }
+
+    @Override
     public @Nullable Undelivered obstacle(Published now, long commit) {
         return sources.stream()
                 .flatMap(source -> Stream.ofNullable(source.obstacle(now, commit)))

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * form are one. Nothing is stored: applications subscribe again after every start. Loop only.
  */
 public final class Subscriptions {
+    private static final int QUERIES_PER_DELAY_MS = 32;
+
     /** @param references how often the query was added with each priority; no count is 0 */
     private record Counted(SubscriptionQuery query, TreeMap<Priority, Integer> references) {}
 
@@ -43,7 +45,7 @@ public final class Subscriptions {
 
     /**
      * @param onAdmitted called by the thread that admits a query of a synced collection
-     * @param onChange called once for all changes that one task of the loop makes
+     * @param onChange called once for all changes that one task of the loop makes, and with many queries for those of a few milliseconds
      */
     public Subscriptions(RoutingFields routing, Timers timers, Runnable onAdmitted, Runnable onChange) {
         this.routing = routing;
@@ -117,7 +119,7 @@ public final class Subscriptions {
         }
         prioritized += priority == Priority.NORMAL ? 0 : 1;
         if (counted.references().merge(priority, 1, Integer::sum) == 1) {
-            notification.schedule(0);
+            scheduleNotification();
         }
     }
 
@@ -139,8 +141,13 @@ public final class Subscriptions {
             if (counted.references().isEmpty()) {
                 queries.remove(key);
             }
-            notification.schedule(0);
+            scheduleNotification();
         }
+    }
+
+    /** A notification visits all queries, so an app that registers thousands one by one must not cause one for each. */
+    private void scheduleNotification() {
+        notification.schedule(queries.size() / QUERIES_PER_DELAY_MS);
     }
 
     /** Returns whether any subscription has another priority than the normal one. */
