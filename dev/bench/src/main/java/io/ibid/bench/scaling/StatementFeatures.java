@@ -33,7 +33,9 @@ final class StatementFeatures {
     }
 
     static List<StatementFeature> ofServers() {
-        return Stream.concat(common(), systemCollections(OF_SERVERS)).toList();
+        return Stream.concat(common(), systemCollections(OF_SERVERS))
+                .filter(feature -> !feature.name().startsWith("system/logs/")) // a server logs to stderr
+                .toList();
     }
 
     private static Stream<StatementFeature> common() {
