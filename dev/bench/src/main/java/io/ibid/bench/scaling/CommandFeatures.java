@@ -103,7 +103,10 @@ final class CommandFeatures implements AutoCloseable {
             Object code = Class.forName(MAIN)
                     .getMethod("run", PrintWriter.class, PrintWriter.class, String[].class)
                     .invoke(null, new PrintWriter(Writer.nullWriter()), new PrintWriter(errors), arguments);
-            if (!code.equals(0)) {
+            boolean hasFindings = command.startsWith("doctor")
+                    && code.equals(1)
+                    && errors.toString().isEmpty();
+            if (!code.equals(0) && !hasFindings) {
                 throw new BenchmarkFailure("ibid " + command + " has ended with " + code + ": " + errors);
             }
         } catch (ReflectiveOperationException cause) {

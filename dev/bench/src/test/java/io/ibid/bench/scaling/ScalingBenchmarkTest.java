@@ -78,7 +78,9 @@ final class ScalingBenchmarkTest {
                 .toList()
                 .toString();
         try (ServerClient server = new ServerClient(folder)) {
-            assertThat(server.count("system:all_collections WHERE datasource = 'system' AND name != 'logs' AND name NOT IN " + measured))
+            assertThat(server.count(
+                            "system:all_collections WHERE datasource = 'system' AND name != 'logs' AND name NOT IN "
+                                    + measured))
                     .isZero();
         }
     }

@@ -120,7 +120,8 @@ final class BlobWork implements UndeliveredSource {
 
     @Override
     public boolean mayHaveObstacle() {
-        return !attachments.damaged().isEmpty() || !attachments.tooLargeForServer().isEmpty();
+        return !attachments.damaged().isEmpty()
+                || !attachments.tooLargeForServer().isEmpty();
     }
 
     @Override

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The queries that a resume token covers. Consecutive tokens share one instance, so a unit neither copies, compares nor
  * encodes thousands of subscriptions. Immutable.
  */
-@SuppressWarnings("ReferenceEquality") // the same instance needs no comparison
+@SuppressWarnings({"ReferenceEquality", "JdkObsolete"
+}) // the same instance needs no comparison; a token has a SortedSet
 public final class CompleteQueries extends AbstractSet<QueryKey> implements SortedSet<QueryKey> {
     private final SortedSet<QueryKey> keys;
     private volatile byte @Nullable [] encoded;

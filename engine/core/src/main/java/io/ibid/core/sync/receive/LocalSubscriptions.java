@@ -1,8 +1,8 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.sync.progress.CompleteQueries;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.sync.context.SyncConfig;
+import io.ibid.core.sync.progress.CompleteQueries;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.subscription.QueryTable;

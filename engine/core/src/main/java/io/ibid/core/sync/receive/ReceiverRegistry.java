@@ -1,9 +1,9 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.query.SubscriptionMatcher;
 import io.ibid.core.auth.SetMembers;
 import io.ibid.core.env.Env;
+import io.ibid.core.query.SubscriptionMatcher;
+import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Writer;

@@ -1,19 +1,19 @@
 package io.ibid.core.sync.send;
 
-import java.util.LinkedHashMap;
-import io.ibid.core.sync.subscription.Selection;
-import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.PredicateIndex;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.peer.Permitted;
 import io.ibid.core.sync.subscription.ChangeLister;
 import io.ibid.core.sync.subscription.QueryTable;
+import io.ibid.core.sync.subscription.Selection;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -170,7 +170,8 @@ final class LaneSubscriptions {
         Map<Typing, PredicateIndex<RemoteSubscription>> byTyping = new LinkedHashMap<>();
         for (RemoteSubscription member : naming(collection)) {
             SubscriptionQuery query = Objects.requireNonNull(member.query());
-            PredicateIndex<RemoteSubscription> index = byTyping.computeIfAbsent(query.typing(), any -> new PredicateIndex<>());
+            PredicateIndex<RemoteSubscription> index =
+                    byTyping.computeIfAbsent(query.typing(), any -> new PredicateIndex<>());
             index.add(member, index.leastShared(query.criteria()));
         }
         return byTyping;
@@ -333,7 +334,8 @@ final class LaneSubscriptions {
         if (!isBack && before == null) {
             return false;
         }
-        List<RemoteSubscription> tested = before != null && !isBack ? candidates(key.collection(), before) : naming(key.collection());
+        List<RemoteSubscription> tested =
+                before != null && !isBack ? candidates(key.collection(), before) : naming(key.collection());
         for (RemoteSubscription subscription : tested) {
             if (subscription.query() == null) {
                 continue; // no document can leave the wildcard

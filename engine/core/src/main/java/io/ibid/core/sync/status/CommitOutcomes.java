@@ -97,7 +97,8 @@ public final class CommitOutcomes {
             try (Published now = host.published()) {
                 boolean mayFail = !lostRanges(now).isEmpty()
                         || status.undelivered().mayHaveObstacle()
-                        || host.peers().all().stream().anyMatch(peer -> !peer.setAside().outgoing().isEmpty());
+                        || host.peers().all().stream()
+                                .anyMatch(peer -> !peer.setAside().outgoing().isEmpty());
                 plainlyWaitsAfter = mayFail ? Long.MAX_VALUE : status.greatestSyncedCommit();
             }
         }

@@ -330,7 +330,10 @@ public final class SyncStatus {
 
     /** Returns a commit beyond which {@link #hasArrived} is false for every peer. */
     long greatestSyncedCommit() {
-        return snapshot.entries().stream().mapToLong(entry -> entry.status().syncedUpTo()).max().orElse(-1);
+        return snapshot.entries().stream()
+                .mapToLong(entry -> entry.status().syncedUpTo())
+                .max()
+                .orElse(-1);
     }
 
     /** Returns the outcomes of the waits for commits at this moment. Loop only. */
