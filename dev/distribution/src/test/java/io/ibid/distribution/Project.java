@@ -35,7 +35,7 @@ final class Project {
     }
 
     static String codeBlock(Path page, String text) throws IOException {
-        return Pattern.compile("```\\w*\\n(.*?)```", Pattern.DOTALL)
+        return Pattern.compile("```[\\w,]*\\n(.*?)```", Pattern.DOTALL)
                 .matcher(Files.readString(page))
                 .results()
                 .map(block -> block.group(1))
