@@ -140,6 +140,7 @@ final class SchemaPeersTest {
                         "--subscribe=SELECT * FROM work");
                 Ditto writer = open("writer", relay);
                 Ditto reader = open("reader", relay)) {
+            relay.http().require("ALTER SYSTEM SET hide_husked_documents = true"); // 0.6.0 shows husks by default
             reader.store.execute("ALTER SYSTEM SET schema = :text", Map.of("text", SCHEMA));
             for (String path : INDEXED) {
                 reader.store.execute("CREATE INDEX `by " + path + "` ON work (" + path + ")");
