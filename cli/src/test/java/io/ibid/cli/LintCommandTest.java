@@ -63,6 +63,14 @@ final class LintCommandTest {
             rs     § fn f<'a>(s: &'a str) { run(r#"SELECT * FROM work WHERE note = "a" AND stauts = 1"#) }
             cpp    § run(R"q(SELECT * FROM work WHERE note IN ("a"))q" " AND stauts = 1");
             js     § run('select stauts from work');
+            js     § run("SELECT * FROM work WHERE note LIKE '%s%' AND stauts = 1");
+            js     § run("UPDATE work SET stauts = 'a' WHERE _id != {}");
+            tsx    § <a>https://example.com</a>{use('SELECT stauts FROM work')}
+            js     § const a = () => /`/;¶run('SELECT stauts FROM work');
+            kt     § run(\"""SELECT * FROM work\""".trimIndent() + " WHERE stauts = 1")
+            kt     § run(\"""SELECT * FROM work¶ >WHERE stauts = 1\""".trimMargin(">"))
+            py     § a = f"{b(1)}"¶QUERY = "SELECT stauts FROM work"¶'Explains the query.'
+            py     § QUERY = "SELECT * FROM work " \\¶ "WHERE stauts = 1"
             """)
     void a_misspelt_field_has_its_position_in_the_source(String extension, String written) throws IOException {
         for (String lineEnd : List.of("\n", "\r\n")) {
@@ -93,6 +101,16 @@ final class LintCommandTest {
             go     § run(fmt.Sprintf("SELECT * FROM work WHERE %v = 1", field))
             rs     § run(&format!("SELECT * FROM work WHERE {field} = 1"))
             c      § run("SELECT w.note FROM work " ALIAS);
+            js     § run('SELECT ' + fields + ' FROM work');
+            js     § run('UPDATE ' + name + ' SET note = 1');
+            js     § run('SELECT * FROM work WHERE #a'.replace('#a', condition));
+            py     § run("SELECT * FROM work WHERE %(field)s = 1" % names)
+            py     § run("SELECT * FROM work WHERE _id > {:.2f}".format(least))
+            py     § run("SELECT * FROM {0.name}".format(table))
+            py     § template = "INSERT INTO work DOCUMENTS ({{'note': {}}})"
+            c      § sprintf(text, "SELECT note%d FROM work", n);
+            c      § sprintf(text, "SELECT * FROM work LIMIT %i", n);
+            rs     § run(&format!("SELECT * FROM work LIMIT {}", n))
             """)
     void a_statement_that_is_built_at_run_time_is_counted(String extension, String source) throws IOException {
         assertThat(lint(extension, source).output())
@@ -104,6 +122,9 @@ final class LintCommandTest {
     @ValueSource(
             strings = {
                 "show('Select one from the list');",
+                "show('UPDATE YOUR SET OF KEYS', 'DELETE FROM LIST', 'Delete from word', 'DELETE work');",
+                "describe('DELETE /work', 'UPDATE changes work');",
+                "sqlite('select * from users where id = ?');",
                 "// run('SELECT stauts FROM work');",
                 "/* run('SELECT stauts FROM work'); */",
                 "sqlite('SELECT a FROM b WHERE c = ?'); // ibid-lint: ignore",
@@ -114,11 +135,56 @@ final class LintCommandTest {
         assertThat(lint("js", source).output()).startsWith("statements checked: 0, errors: 0");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELCT * FROM work",
+                "SELECT note FORM work",
+                "INSERT work DOCUMENTS (:a)",
+                "DELETE work WHERE true",
+                "UPDATE work ST note = :a",
+                "select * from wrok",
+                "select * from work wher note = :a"
+            })
+    void a_typo_does_not_hide_its_statement(String statement) throws IOException {
+        assertThat(lint("js", "run('" + statement + "')").out()).contains("statements checked: 1, errors: 1");
+    }
+
+    @Test
+    void a_nested_comment_is_skipped_whole() throws IOException {
+        assertThat(lint("kt", "/* /* a */ run(\"SELECT a FROM work\") */").output())
+                .startsWith("statements checked: 0");
+    }
+
+    @Test
+    void the_error_of_other_sql_names_the_comment_that_excludes_it() throws IOException {
+        assertThat(lint("js", "sqlite('SELECT * FROM users WHERE id = ?')").out())
+                .contains("ibid-lint: ignore");
+        assertThat(lint("js", "run('SELECT stauts FROM work')").out()).doesNotContain("ibid-lint: ignore");
+    }
+
+    @Test
+    void a_package_may_have_the_name_of_a_build_folder() throws IOException {
+        for (String name : List.of("pom.xml", "env/pyvenv.cfg", "env/a.py", "target/A.java", "src/vendor/A.java")) {
+            Files.createDirectories(folder.resolve(name).getParent());
+            Files.writeString(folder.resolve(name), "run(\"SELECT * FROM work\");");
+        }
+        assertThat(Invocation.of("lint", folder).output()).startsWith("statements checked: 1,");
+    }
+
+    @Test
+    void a_forgotten_schema_option_is_named() throws IOException {
+        Path file = Files.writeString(folder.resolve("a.js"), "");
+        assertThat(Invocation.of("lint", file).output()).contains("without --schema");
+        assertThat(Invocation.of("lint", schema, file).err()).contains("write --schema");
+    }
+
     @Test
     void only_the_near_miss_of_a_collection_is_an_error() throws IOException {
         assertThat(lint("js", "run('DELETE FROM wrok WHERE true')").out())
-                .contains(":1:18: error: the collection wrok is not declared, did you mean work?");
+                .contains(":1:18: error: the collection wrok is not declared, did you mean work?", "warnings: 0");
         assertThat(lint("js", "run('DELETE FROM drafts WHERE true')").code()).isZero();
+        assertThat(lint("js", "run('DELETE FROM words WHERE true')").code()).isZero();
     }
 
     @Test

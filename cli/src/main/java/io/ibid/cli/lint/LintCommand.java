@@ -10,7 +10,6 @@ import io.ibid.transfer.message.FileErrors;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,9 +39,12 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExamples:%n",
         footer = {"  ./ibid lint --schema schema.dql src", "  ./ibid lint --strict app/src/main"})
 public final class LintCommand implements Callable<Integer> {
-    /** The folders of dependencies and of build results. */
-    private static final Set<String> FOREIGN_FOLDERS =
-            Set.of("node_modules", "vendor", "venv", "target", "build", "dist", "obj");
+    /** The folders of dependencies and of build results, if they are beside a build file. An app's packages have such names too. */
+    private static final Set<String> BUILD_FOLDERS = Set.of("vendor", "target", "build", "dist", "obj");
+
+    private static final Pattern BUILD_FILE = Pattern.compile(
+            "pom\\.xml|.*\\.gradle(\\.kts)?|package\\.json|Cargo\\.toml|go\\.mod|.*\\.csproj|CMakeLists\\.txt|Makefile"
+                    + "|meson\\.build|pubspec\\.yaml|Package\\.swift|pyproject\\.toml|setup\\.py|requirements\\.txt");
 
     enum LintFormat {
         TEXT,
@@ -91,7 +94,8 @@ public final class LintCommand implements Callable<Integer> {
         (format == LintFormat.JSON ? spec.commandLine().getErr() : out)
                 .println("statements checked: " + checked + ", errors: " + errors + ", warnings: "
                         + count(findings, Severity.WARNING) + ", built at run time: "
-                        + count(findings, Severity.UNCHECKED));
+                        + count(findings, Severity.UNCHECKED)
+                        + (schema == null ? "; without --schema, no names were checked" : ""));
         return errors == 0 ? 0 : CommandFailure.FAILURE;
     }
 
@@ -109,7 +113,8 @@ public final class LintCommand implements Callable<Integer> {
             }
             List<Path> found = sourcesIn(path.normalize()).toList();
             if (found.isEmpty()) {
-                throw CommandFailure.usage(path + " has no source file of a language that has an SDK");
+                throw CommandFailure.usage(path + " has no source file of a language that has an SDK"
+                        + (path.toString().endsWith(".dql") ? "; for a schema, write --schema " + path : ""));
             }
             files.addAll(found);
         }
@@ -120,19 +125,26 @@ public final class LintCommand implements Callable<Integer> {
         if (!Files.isDirectory(path)) {
             return Stream.of(path).filter(file -> SourceLanguage.of(file) != null && Files.isRegularFile(file));
         }
-        try (Stream<Path> children = Files.list(path)) {
-            return children.filter(LintCommand::isOwn).toList().stream().flatMap(LintCommand::sourcesIn);
+        try (Stream<Path> listing = Files.list(path)) {
+            List<Path> children = listing.toList();
+            boolean isProject = children.stream()
+                    .anyMatch(child -> BUILD_FILE
+                            .matcher(String.valueOf(child.getFileName()))
+                            .matches());
+            return children.stream().filter(child -> isOwn(child, isProject)).flatMap(LintCommand::sourcesIn);
         } catch (IOException unreadable) {
             throw CommandFailure.failure("cannot list " + path + ": " + FileErrors.reason(unreadable));
         }
     }
 
     /** A linked folder is skipped too, since it could form a cycle. */
-    private static boolean isOwn(Path child) {
+    private static boolean isOwn(Path child, boolean isBesideBuildFile) {
         String name = String.valueOf(child.getFileName());
-        return !name.startsWith(".")
-                && (!Files.isDirectory(child)
-                        || (Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS) && !FOREIGN_FOLDERS.contains(name)));
+        boolean isForeignFolder = Files.isSymbolicLink(child)
+                || name.equals("node_modules")
+                || Files.exists(child.resolve("pyvenv.cfg"))
+                || (isBesideBuildFile && BUILD_FOLDERS.contains(name));
+        return !name.startsWith(".") && !(Files.isDirectory(child) && isForeignFolder);
     }
 
     /** A comment in an unknown encoding does no harm, so malformed bytes pass. */

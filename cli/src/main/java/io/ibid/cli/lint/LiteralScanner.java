@@ -11,6 +11,11 @@ final class LiteralScanner {
     private static final Pattern CODE_POINT =
             Pattern.compile("u\\{(\\p{XDigit}{1,5})}|u(\\p{XDigit}{4})|x([0-7]\\p{XDigit})");
 
+    private static final Pattern TRIMMING = Pattern.compile("\\s*+\\.(?:trim|strip)(?:Indent)?\\(\\)");
+    private static final Pattern MARGIN_TRIMMING = Pattern.compile("\\s*+\\.trimMargin\\((?:\"(.)\")?\\)");
+    private static final Pattern FILLING_METHOD = Pattern.compile("\\.(?:[rR]eplac|format)\\w*\\(");
+    private static final Pattern FORMAT_CALL = Pattern.compile("(?<=[fF]ormat!?\\()");
+
     /** Interpolations that nest deeper than this are read as text, which bounds the recursion. */
     private static final int HOLE_DEPTH_MAX = 16;
 
@@ -22,6 +27,7 @@ final class LiteralScanner {
     private final List<SourceString> strings = new ArrayList<>();
     private int at;
     private int holeDepth;
+    private int bracketDepth;
 
     LiteralScanner(SourceLanguage language, String source) {
         this.language = language;
@@ -41,36 +47,49 @@ final class LiteralScanner {
 
     /** Passes one comment, string, word or character of code. */
     private void step() {
-        if (skip(comments) || skip(otherLexemes)) {
+        if (skipComment() || skip(otherLexemes)) {
             return;
         }
         SourceString string = literal();
         if (string != null) {
-            if (continuesAnother(string)) {
+            if (isCompletedByPrecedingCode(string)) {
                 string.markComputed();
             }
             strings.add(joined(string));
-        } else if (Character.isJavaIdentifierPart(source.charAt(at++))) {
+            return;
+        }
+        char first = source.charAt(at++);
+        bracketDepth += "([{".indexOf(first) >= 0 ? 1 : ")]}".indexOf(first) >= 0 ? -1 : 0;
+        if (Character.isJavaIdentifierPart(first)) {
             while (at < source.length() && Character.isJavaIdentifierPart(source.charAt(at))) {
                 at++;
             }
         }
     }
 
-    private boolean continuesAnother(SourceString string) {
+    private boolean isCompletedByPrecedingCode(SourceString string) {
         int before = string.start();
         while (before > 0 && Character.isWhitespace(source.charAt(before - 1))) {
             before--;
         }
-        return source.startsWith("+", before - 1) || source.startsWith("+=", before - 2);
+        return source.startsWith("+", before - 1)
+                || source.startsWith("+=", before - 2)
+                || matcher(FORMAT_CALL).region(before, before).lookingAt();
     }
 
     private SourceString joined(SourceString string) {
         while (true) {
-            if (source.startsWith(".trimMargin()", at)) {
-                string.trimMargin();
+            Matcher margin = matcher(MARGIN_TRIMMING);
+            if (skip(margin)) {
+                string.trimMargin(
+                        margin.group(1) == null ? '|' : margin.group(1).charAt(0));
             }
+            skip(matcher(TRIMMING));
+            int end = at;
             skipBlanks();
+            if (endsStatement(source.substring(end, at))) {
+                return string;
+            }
             boolean hasPlus = source.startsWith("+", at);
             if (hasPlus) {
                 at++;
@@ -83,11 +102,19 @@ final class LiteralScanner {
             }
             boolean hasMacro =
                     language == SourceLanguage.C && at < source.length() && Character.isUpperCase(source.charAt(at));
-            if (hasPlus || hasMacro) {
+            if (hasPlus || hasMacro || isAt(matcher(FILLING_METHOD))) {
                 string.markComputed();
             }
             return string;
         }
+    }
+
+    /** In Python, a line break outside brackets ends a statement, so a docstring after it is another string. */
+    private boolean endsStatement(String blanks) {
+        return language == SourceLanguage.PYTHON
+                && bracketDepth <= 0
+                && blanks.contains("\n")
+                && !blanks.contains("\\");
     }
 
     private void skipBlanks() {
@@ -95,7 +122,20 @@ final class LiteralScanner {
             while (at < source.length() && (Character.isWhitespace(source.charAt(at)) || source.charAt(at) == '\\')) {
                 at++;
             }
-        } while (skip(comments));
+        } while (skipComment());
+    }
+
+    private boolean skipComment() {
+        if (!language.nestsComments() || !source.startsWith("/*", at)) {
+            return skip(comments);
+        }
+        int depth = 0;
+        do {
+            int change = source.startsWith("/*", at) ? 1 : source.startsWith("*/", at) ? -1 : 0;
+            depth += change;
+            at += change == 0 ? 1 : 2;
+        } while (depth > 0 && at < source.length());
+        return true;
     }
 
     /** Reads the literal that begins here, or returns null. */
@@ -159,19 +199,25 @@ final class LiteralScanner {
             return;
         }
         holeDepth++;
+        int outerBrackets = bracketDepth;
         int depth = opening == '{' || opening == '(' ? 1 : 0;
         while (depth > 0 && at < source.length()) {
             char next = source.charAt(at);
             depth += next == '{' || next == '(' ? 1 : next == '}' || next == ')' ? -1 : 0;
             step();
         }
+        bracketDepth = outerBrackets;
         holeDepth--;
     }
 
     private boolean skip(Matcher lexeme) {
-        boolean isHere = lexeme.region(at, source.length()).lookingAt();
+        boolean isHere = isAt(lexeme);
         at = isHere ? lexeme.end() : at;
         return isHere;
+    }
+
+    private boolean isAt(Matcher lexeme) {
+        return lexeme.region(at, source.length()).lookingAt();
     }
 
     private Matcher matcher(Pattern pattern) {

@@ -3,7 +3,6 @@ package io.ibid.cli.lint;
 import io.ibid.cli.lint.LintFinding.Severity;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.error.NearestName;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.syntax.QueryException;
@@ -18,22 +17,19 @@ import java.util.stream.IntStream;
 
 /** Checks the statements of one source file. */
 final class SourceCheck {
-    private static final String BEGINNING = "(?s)\\s*+(?:(?:--[^\\n]*+|/\\*.*?\\*/)\\s*+){0,20}"
-            + "(?:(?:EXPLAIN|PROFILE|ADVISE)\\s++)?"
-            + "(?:SELECT\\s++(?:\\*|.*\\bFROM\\b)|INSERT\\s++INTO\\s|UPDATE\\s.*\\b(?:SET|APPLY|UNSET)\\s"
-            + "|(?:DELETE|EVICT)\\s++FROM\\s|(?:CREATE|DROP)\\s++(?:\\w++\\s++)?INDEX\\s|ALTER\\s++SYSTEM\\s)";
-    private static final Pattern IN_CAPITALS = Pattern.compile(BEGINNING);
-    private static final Pattern IN_ANY_CASE = Pattern.compile(BEGINNING, Pattern.CASE_INSENSITIVE);
-
     /** The placeholders of {@code printf} and of the {@code format} functions, and a doubled brace of the latter. */
-    private static final Pattern PLACEHOLDER = Pattern.compile("%(?:\\d\\$)?l{0,2}[sdvqu@]\\b|\\{[\\w:?]*}|\\{\\{");
+    private static final Pattern PLACEHOLDER =
+            Pattern.compile("%(?:\\(\\w+\\)|\\d\\$)?[-+]?[\\d.]*l{0,2}(?:[a-zA-Z]\\b|@)"
+                    + "|\\{[\\w.\\[\\]!]*(?::[\\w.?<>]*)?}|\\{\\{");
+
+    private static final Pattern START_OF_NAME = Pattern.compile("['\"`]?\\w*");
 
     private static final String IGNORE = "ibid-lint: ignore";
 
     private final String file;
     private final String source;
     private final StatementOptions options;
-    private final Set<String> declared;
+    private final StatementRecognizer recognizer;
     private final int[] lineStarts;
     private final List<LintFinding> findings = new ArrayList<>();
     private int checked;
@@ -43,7 +39,7 @@ final class SourceCheck {
         this.file = file;
         this.source = source;
         this.options = options;
-        this.declared = declared;
+        this.recognizer = new StatementRecognizer(declared);
         this.lineStarts = IntStream.rangeClosed(0, source.length())
                 .filter(offset -> offset == 0 || source.charAt(offset - 1) == '\n')
                 .toArray();
@@ -61,7 +57,7 @@ final class SourceCheck {
                 .toList());
         for (SourceString string : new LiteralScanner(language, source).scan()) {
             int line = lineOf(string.start());
-            if (!ignoring.contains(line) && !ignoring.contains(line - 1) && isStatement(string)) {
+            if (!ignoring.contains(line) && !ignoring.contains(line - 1) && recognizer.isStatement(string)) {
                 check(string);
             }
         }
@@ -73,23 +69,6 @@ final class SourceCheck {
 
     int checked() {
         return checked;
-    }
-
-    /** "Select one from the list" is no statement, so one without capitals must name a declared collection. */
-    private boolean isStatement(SourceString string) {
-        String text = string.text();
-        if (IN_CAPITALS.matcher(text).lookingAt()) {
-            return true;
-        }
-        if (!IN_ANY_CASE.matcher(text).lookingAt()) {
-            return false;
-        }
-        try {
-            return Statement.prepare(text, StatementOptions.FLEXIBLE).collections().stream()
-                    .anyMatch(declared::contains);
-        } catch (IbidException prose) {
-            return false;
-        }
     }
 
     private void check(SourceString string) {
@@ -105,8 +84,12 @@ final class SourceCheck {
             return;
         }
         checked++;
+        int earlier = findings.size();
         statement.collections().forEach(collection -> checkCollection(string, collection));
-        statement.textWarnings().forEach(warning -> add(string.start(), Severity.WARNING, warning.description()));
+        // A warning would repeat the error of a misspelt collection.
+        if (findings.size() == earlier) {
+            statement.textWarnings().forEach(warning -> add(string.start(), Severity.WARNING, warning.description()));
+        }
     }
 
     private void onFailure(SourceString string, IbidException failure) {
@@ -114,13 +97,32 @@ final class SourceCheck {
         int index = failure instanceof QueryException placed ? indexOf(placed, text) : 0;
         boolean isFragment = failure.code() == ErrorCode.QUERY_INVALID
                 && text.substring(index).isBlank();
-        if (isFragment || PLACEHOLDER.matcher(text).find()) {
+        if (PLACEHOLDER.matcher(text).results().anyMatch(placeholder -> explains(placeholder, text, index))) {
             addUnchecked(string);
+            return;
+        }
+        if (isFragment) {
+            add(string.start(), Severity.UNCHECKED, "the statement is incomplete, unless the app continues it");
             return;
         }
         checked++;
         String message = failure instanceof QueryException placed ? placed.bareText() : failure.getMessage();
-        add(string.offsetOf(index), Severity.ERROR, String.valueOf(message));
+        String remedy = recognizer.namesCollection(text) ? "" : " (the comment '" + IGNORE + "' excludes other SQL)";
+        add(string.offsetOf(index), Severity.ERROR, message + remedy);
+    }
+
+    /** {@code {}} and {@code '%s%'} are DQL too, so they explain only a failure at them, or one without a place. */
+    private static boolean explains(MatchResult placeholder, String text, int failure) {
+        if (failure < placeholder.start()) {
+            return failure == 0
+                    || START_OF_NAME
+                            .matcher(text)
+                            .region(failure, placeholder.start())
+                            .matches();
+        }
+        return placeholder.group().equals("{{")
+                || failure < placeholder.end()
+                || text.substring(placeholder.end(), failure).isBlank();
     }
 
     private static int indexOf(QueryException failure, String text) {
@@ -138,8 +140,8 @@ final class SourceCheck {
 
     /** A schema need not declare every collection, so only the near miss of a declared name is an error. */
     private void checkCollection(SourceString string, String collection) {
-        String nearest = declared.contains(collection) ? "" : NearestName.typo(collection, declared);
-        if (!nearest.isEmpty()) {
+        String nearest = recognizer.meantCollection(collection).orElse(collection);
+        if (!nearest.equals(collection)) {
             Matcher name =
                     Pattern.compile("\\b" + Pattern.quote(collection) + "\\b").matcher(string.text());
             add(

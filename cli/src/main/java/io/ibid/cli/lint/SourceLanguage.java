@@ -23,7 +23,7 @@ enum SourceLanguage {
             line("\"", "\"").withHoles(Lexemes.DOLLAR)),
     JAVASCRIPT(
             "js jsx mjs cjs ts tsx mts cts vue svelte",
-            Lexemes.REGULAR_EXPRESSION,
+            Lexemes.REGULAR_EXPRESSION + "|" + Lexemes.URL_IN_MARKUP,
             block("`", "`", BACKSLASH).withHoles("\\$\\{"),
             line("([\"'])", "%")),
     PYTHON(
@@ -66,7 +66,8 @@ enum SourceLanguage {
         static final String TRIPLE = "\"\"\"";
         static final String DOLLAR = "\\$[{\\p{L}_]";
         static final String CHARACTER = "'(?:\\\\.[^'\\n]{0,9}|[^'\\\\\\n])'";
-        static final String REGULAR_EXPRESSION = "(?<=[(,=:\\[!&|?]\\s?)/[^/\\n]{1,500}/";
+        static final String REGULAR_EXPRESSION = "(?<=(?:[(,=:\\[!&|?]|=>|return)\\s?)/[^/\\n]{1,500}/";
+        static final String URL_IN_MARKUP = "https?://";
 
         /** A comment that does not end takes the rest of the file, so that the file is read only once. */
         static final String SLASH_COMMENT = "//.*|/\\*(?s:.*?)(?:\\*/|\\z)";
@@ -99,6 +100,10 @@ enum SourceLanguage {
 
     Pattern otherLexemes() {
         return Pattern.compile(otherLexeme);
+    }
+
+    boolean nestsComments() {
+        return this == KOTLIN || this == SWIFT || this == RUST || this == DART;
     }
 
     boolean joinsAdjacentLiterals() {

@@ -29,12 +29,12 @@ final class SourceString {
         isComputed |= next.isComputed;
     }
 
-    /** Blanks the {@code |} that Kotlin's {@code trimMargin} removes from the start of each line. */
-    void trimMargin() {
+    /** Blanks the prefix that Kotlin's {@code trimMargin} removes from the start of each line. */
+    void trimMargin(char prefix) {
         boolean isInMargin = true;
         for (int i = 0; i < text.length(); i++) {
             char character = text.charAt(i);
-            if (isInMargin && character == '|') {
+            if (isInMargin && character == prefix) {
                 text.setCharAt(i, ' ');
             }
             isInMargin = character == '\n' || (isInMargin && Character.isWhitespace(character));
