@@ -41,9 +41,29 @@ export function java(): JavaModule {
   return NativeModules.Ibid as JavaModule;
 }
 
+function pathOf(location: string): string {
+  if (location.startsWith('file:/')) {
+    const path = location.replace(/^file:(\/\/(localhost(?=\/))?)?/, '');
+    try {
+      return decodeURIComponent(path);
+    } catch {
+      // The app has put `file://` before a path, whose % is part of a name.
+      return path;
+    }
+  }
+  if (/^([a-z][\w+.-]*:\/\/|data:)/.test(location)) {
+    const scheme = location.slice(0, location.indexOf(':'));
+    throw new DittoError(
+      'validation/invalid',
+      `A ${scheme}: URL is not a file. Pass a path or a file: URL, such as that of a copy in the app's cache`,
+    );
+  }
+  return location;
+}
+
 /** Returns the absolute path for a `file:` URL, which pickers give, or for a path, which may be relative to the app's folder without backups. */
 export function resolvePath(location: string): string {
-  const path = location.startsWith('file://') ? decodeURIComponent(location.slice('file://'.length)) : location;
+  const path = pathOf(location);
   const names: string[] = [];
   for (const name of (path.startsWith('/') ? path : `${java().rootDirectory()}/${path}`).split('/')) {
     if (name === '..') {

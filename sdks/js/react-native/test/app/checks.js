@@ -135,6 +135,26 @@ export async function attachmentFiles() {
   return { isSame, overwriting: await outcomeOf(original.copyToPath('a photo.jpg')) };
 }
 
+export async function otherUrls() {
+  const { store } = await Ditto.open();
+  const attachment = await store.newAttachment(new Uint8Array(1));
+  await attachment.copyToPath(`file:${Ditto.DEFAULT_ROOT_DIRECTORY}/one-slash`);
+  await attachment.copyToPath(`file://${Ditto.DEFAULT_ROOT_DIRECTORY}/100%.jpg`);
+  return [
+    await outcomeOf(store.newAttachment('content://media/external/images/1')),
+    await outcomeOf(attachment.copyToPath('content://media/external/images/1')),
+  ];
+}
+
+/** Returns the strings that come back changed. */
+export async function unusualStrings() {
+  const { store } = await Ditto.open();
+  const texts = ['a\0b', '😀', '\ufeffa', '\ufeffé\0😀%41+'.repeat(5000)];
+  await store.execute('INSERT INTO cars DOCUMENTS (:car)', { car: { texts } });
+  const { items } = await store.execute('SELECT texts FROM cars');
+  return texts.filter((text, i) => items[0].value.texts[i] !== text);
+}
+
 export async function logExport() {
   await Ditto.open();
   return (await Logger.exportToFile('log.jsonl.gz')) > 0;

@@ -72,6 +72,18 @@ final class HermesTest {
     }
 
     @Test
+    void only_a_file_url_is_a_path() throws Exception {
+        assertThat(resultOf("otherUrls")).isEqualTo("['validation/invalid','validation/invalid']");
+        assertThat(folder.resolve("one-slash")).hasSize(1);
+        assertThat(folder.resolve("100%.jpg")).hasSize(1);
+    }
+
+    @Test
+    void a_string_keeps_every_character() throws Exception {
+        assertThat(resultOf("unusualStrings")).isEqualTo("[]");
+    }
+
+    @Test
     void the_log_is_exported() throws Exception {
         assertThat(resultOf("logExport")).isEqualTo("true");
         assertThat(folder.resolve("log.jsonl.gz")).isNotEmptyFile();
