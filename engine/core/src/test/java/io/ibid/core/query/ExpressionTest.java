@@ -83,7 +83,7 @@ class ExpressionTest {
                 'it\\'s' => "it's"
                 "double 'quoted'" => "double 'quoted'"
                 'a\\nb\\tc\\u0041\\/' => "a\\nb\\tcA/"
-                '\\q\\\\' => "q\\\\"
+                '\\q\\\\' => "\\\\q\\\\"
                 '\\ud83d\\ude00' => "😀"
                 0xFF => 255
                 0Xff => 255

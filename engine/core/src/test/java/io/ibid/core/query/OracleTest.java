@@ -121,9 +121,6 @@ public class OracleTest {
     /** The constructs that only observers have. */
     private static final List<String> OBSERVED = List.of("Projector.Identified");
 
-    /** The lookup of undelivered work by its document, which {@code RefusalsTest} runs on a real device. */
-    private static final List<String> OF_DEVICES = List.of("Plan.SystemScan.key present");
-
     /** The constructs that only mutations have, which {@link MutationOracleTest} runs. */
     static final List<String> OF_MUTATIONS = List.of("Plan.Given", "Plan.IndexScan.once true");
 
@@ -140,13 +137,7 @@ public class OracleTest {
         required.addAll(Coverage.possible(Command.Select.class));
         required.addAll(Coverage.possible(Plan.class));
         for (List<String> elsewhere : List.of(
-                BOUND,
-                OBSERVED,
-                OF_DEVICES,
-                OF_MUTATIONS,
-                ofSearches(),
-                JoinOracleTest.COVERED,
-                SubqueryOracleTest.COVERED)) {
+                BOUND, OBSERVED, OF_MUTATIONS, ofSearches(), JoinOracleTest.COVERED, SubqueryOracleTest.COVERED)) {
             assertThat(required).containsAll(elsewhere);
             elsewhere.forEach(required::remove);
         }
