@@ -9,6 +9,7 @@ import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -68,6 +69,51 @@ class RightsInquiryTest {
 
         sync(dan).connect(server.address());
         assertThat(isDanOutdated()).isFalse();
+    }
+
+    @Test
+    void a_question_and_its_answer_wait_for_no_keepalive() {
+        List<Message> questions = new ArrayList<>();
+        sync(dan).intercept(new Interceptor() {
+            @Override
+            public Message outbound(SessionContext session, Message message) {
+                if (message instanceof Message.RightsQuestion) {
+                    questions.add(message);
+                }
+                return message;
+            }
+        });
+        changeMemberships();
+        for (int step = 0; step < 1_200 && questions.isEmpty(); step++) {
+            lab.run(100);
+        }
+
+        lab.run(500);
+
+        assertThat(sync(dan).facts().areRightsOutdated()).isTrue();
+    }
+
+    @Test
+    void an_answer_lapses_unless_it_is_repeated() {
+        List<Message> echoes = new ArrayList<>();
+        sync(bob).intercept(new Interceptor() {
+            @Override
+            public Message inbound(SessionContext session, Message message) {
+                if (message instanceof Message.RightsQuestion question && echoes.isEmpty()) {
+                    echoes.add(question.held());
+                    session.send(question.held());
+                }
+                return message;
+            }
+        });
+        assertThat(isDanOutdated()).isTrue();
+
+        lab.run(15 * 60_000);
+        assertThat(isDanOutdated()).isFalse();
+
+        changeMemberships();
+        lab.run(25 * 60_000);
+        assertThat(isDanOutdated()).isTrue();
     }
 
     @Test

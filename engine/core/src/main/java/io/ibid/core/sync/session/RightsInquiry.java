@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 
 /**
  * Tells a device that reaches only other devices whether its sets have changed at the server. Its neighbours flood its
- * question until one has a server, and the answer returns on the same path. The device signs the question, so that nobody
- * else can test guesses of its sets. An answer grants nothing, and only feeds the diagnosis. Loop only.
+ * question until one has a server, and the answer returns on the same path. The device signs the question, so that the
+ * server answers nobody else's guesses. But neighbours can test guesses against its hash, and can forge an answer. So an
+ * answer grants nothing, only feeds the diagnosis, and lapses unless it is repeated. Loop only.
  */
 public final class RightsInquiry {
     private static final Logger log = Logs.of(RightsInquiry.class);
@@ -36,6 +37,9 @@ public final class RightsInquiry {
 
     private static final long FIRST_PAUSE_MS = 20_000;
     private static final long PAUSE_MS_MAX = 300_000;
+
+    /** An answer counts for so long, which outlasts one lost question. */
+    private static final long ANSWER_MS = 3 * PAUSE_MS_MAX;
 
     /** For so long a peer ignores further questions of a device, which ends the flood. */
     private static final long ROUTE_MS = 10_000;
@@ -59,6 +63,8 @@ public final class RightsInquiry {
     /** The user and the sets that the server has called outdated. */
     private Message.@Nullable RightsChanged answer;
 
+    private long answeredMs;
+
     public RightsInquiry(SyncHost host, Supplier<List<Session>> sessions) {
         this.host = host;
         this.sessions = sessions;
@@ -80,18 +86,22 @@ public final class RightsInquiry {
     /** Called every few seconds for each open session. */
     void onTick(RemotePeer remote) {
         long nowMs = host.env().clock().monotonicMs();
+        if (answer != null && nowMs - answeredMs >= ANSWER_MS) {
+            answer = null;
+            host.refreshStatus();
+        }
         if (remote.isServer()) {
             answer = null;
             backoff.reset();
             nextQuestionMs = nowMs + FIRST_PAUSE_MS;
-        } else if (nowMs >= nextQuestionMs && knowsAllValues() && !areOwnRightsOutdated()) {
+        } else if (nowMs >= nextQuestionMs && knowsAllValues()) {
             nextQuestionMs = nowMs + backoff.nextDelayMs();
             List<Session> open = openSessions();
             if (open.stream().noneMatch(RightsInquiry::isWithServer)) {
                 Message.RightsChanged held = ownState();
                 byte[] signature = host.env().signatures().sign(signedBytes(held));
                 Message question = new Message.RightsQuestion(held, new Value.Binary(signature), HOPS_MAX);
-                open.forEach(session -> session.send(question));
+                open.forEach(session -> send(session, question));
             }
         }
     }
@@ -145,7 +155,7 @@ public final class RightsInquiry {
                     question.held(), question.signature(), Math.min(question.hopsLeft(), HOPS_MAX) - 1);
             open.stream()
                     .filter(session -> !session.equals(from) && isWithServer(session) == hasServer)
-                    .forEach(session -> session.send(passed));
+                    .forEach(session -> send(session, passed));
         }
     }
 
@@ -174,11 +184,19 @@ public final class RightsInquiry {
     void on(Message.RightsChanged changed) {
         if (changed.equals(ownState())) {
             answer = changed;
+            answeredMs = host.env().clock().monotonicMs();
             host.refreshStatus();
         }
         Session asker = askers.remove(changed.device());
-        if (asker != null && asker.isOpen()) {
-            asker.send(changed);
+        if (asker != null) {
+            send(asker, changed);
+        }
+    }
+
+    /** A session flushes its messages only at the end of its own events. */
+    private static void send(Session session, Message message) {
+        if (session.isOpen()) {
+            session.event(() -> session.send(message));
         }
     }
 }
