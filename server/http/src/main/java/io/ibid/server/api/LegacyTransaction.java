@@ -104,8 +104,9 @@ record LegacyTransaction(TransactionScope scope, Job job, DeclaredSchema schema)
         // The statement's own definitions would override the schema.
         SortedMap<Path, FieldType> types =
                 schema.collections().containsKey(upsert.collection()) ? new TreeMap<>() : withStoredCounters(upsert);
-        List<Value> ids =
-                write(LegacyWrites.upsert(upsert.collection(), types), operands(Value.MISSING, upsert.document()));
+        List<Value> ids = write(
+                LegacyWrites.SETTING_COUNTERS + LegacyWrites.upsert(upsert.collection(), types),
+                operands(Value.MISSING, upsert.document()));
         return Value.Struct.of(Map.of("method", Value.of("upsert"), "id", ids.getFirst()));
     }
 
@@ -188,7 +189,7 @@ record LegacyTransaction(TransactionScope scope, Job job, DeclaredSchema schema)
                         && change.value() instanceof Value.Array
                         && StoredList.resembles(document.get(field)));
         if (change.method() == Method.SET && keepsType) {
-            write(LegacyWrites.set(collection, field), operands(id, change.value()));
+            write(LegacyWrites.SETTING_COUNTERS + LegacyWrites.set(collection, field), operands(id, change.value()));
             return;
         }
         // Without the removal, an object would merge into the old map, and a new counter would continue the old one.
@@ -225,7 +226,7 @@ record LegacyTransaction(TransactionScope scope, Job job, DeclaredSchema schema)
         FieldType type =
                 declared == null ? document.type(field) : declared.kind().storedAs();
         String statement = switch (change.method()) {
-            case SET, SET_ATTACHMENT -> LegacyWrites.set(collection, field);
+            case SET, SET_ATTACHMENT -> LegacyWrites.SETTING_COUNTERS + LegacyWrites.set(collection, field);
             case INCREMENT, REPLACE_WITH_COUNTER ->
                 LegacyWrites.increment(
                         collection, field, type == FieldType.COUNTER ? FieldType.COUNTER : FieldType.PN_COUNTER);

@@ -180,6 +180,34 @@ class LegacyRoutesTest {
     }
 
     @Test
+    void a_write_of_a_number_keeps_a_pn_counter() {
+        assertCountsOnAfterWrites("sales");
+    }
+
+    @Test
+    void a_write_of_a_number_keeps_a_pn_counter_of_the_schema() {
+        server.execute("ALTER SYSTEM SET schema = 'COLLECTION tickets (sold PN_COUNTER)'");
+        try {
+            assertCountsOnAfterWrites("tickets");
+        } finally {
+            server.execute("ALTER SYSTEM RESET schema");
+        }
+    }
+
+    private static void assertCountsOnAfterWrites(String collection) {
+        String increment = "{'method':'increment','path':'sold','value':1}";
+        upsert(collection, "{'_id':1,'sold':5}", "{'sold':'counter'}");
+
+        assertThat(update(collection, "{'method':'set','path':'sold','value':20}," + increment))
+                .startsWith("200 ");
+        assertThat(fields(collection, "latestValues")).isEqualTo("{'sold':21}");
+
+        assertThat(upsert(collection, "{'_id':1,'sold':30}", "{}")).startsWith("200 ");
+        assertThat(update(collection, increment)).startsWith("200 ");
+        assertThat(fields(collection, "latestValues")).isEqualTo("{'sold':31}");
+    }
+
+    @Test
     void the_commands_of_a_request_are_one_transaction() {
         String insert = "{'method':'upsert','collection':'atomic','id':1,'value':{'n':1}},";
         String count = "{'collection':'atomic','query':'true'}";

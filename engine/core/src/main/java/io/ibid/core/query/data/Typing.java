@@ -87,12 +87,12 @@ public final class Typing {
         return new Typing(declared, strict, objects, shape, false, restartsCounters);
     }
 
-    /** Returns this typing for an INSERT of totals, which include the increments that other peers have. */
+    /** Returns this typing for a write of totals, which include the increments that other peers have. */
     public Typing restartingCounters() {
         return new Typing(declared, strict, objects, shape, mayRead, true);
     }
 
-    /** Returns whether an inserted number restarts its counter, instead of being a start value. */
+    /** Returns whether an inserted number restarts its counter, instead of being a start value, and a PN counter may be set. */
     public boolean restartsCounters() {
         return restartsCounters;
     }

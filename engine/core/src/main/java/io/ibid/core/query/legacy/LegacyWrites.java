@@ -15,14 +15,14 @@ import java.util.stream.Collectors;
  * {@code :id}, and its operand as {@code :value}.
  */
 public final class LegacyWrites {
+    /** Lets a write set a stored PN counter, as an import does. Two such writes add up if they are concurrent. */
+    public static final String SETTING_COUNTERS = "/*+ {\"#restart_counters\": true} */ ";
+
     private LegacyWrites() {}
 
     /** Returns the statement that inserts the document {@code :value}, or overwrites the fields that it supplies. */
     public static String upsert(String collection, SortedMap<Path, FieldType> types) {
-        // This API has no other way to load a count again, so its upsert sets a stored counter as an import does.
-        String directive = types.containsValue(FieldType.PN_COUNTER) ? "/*+ {\"#restart_counters\": true} */ " : "";
-        return directive + "INSERT INTO " + declared(collection, types)
-                + " DOCUMENTS (:value) ON ID CONFLICT DO UPDATE";
+        return "INSERT INTO " + declared(collection, types) + " DOCUMENTS (:value) ON ID CONFLICT DO UPDATE";
     }
 
     public static String set(String collection, Path path, FieldType type) {

@@ -143,7 +143,6 @@ final class MutationPlanner {
     Program.Update update(Command.Update update) {
         Term target = target(update.target(), update.directive());
         Binder binder = preparation.binder(List.of(target));
-        Typing typing = writeTyping(target);
         List<Program.Change> changes = new ArrayList<>();
         AssignedPaths paths = new AssignedPaths(preparation.text());
         RiskFinder finder = new RiskFinder(preparation, List.of(target));
@@ -175,6 +174,7 @@ final class MutationPlanner {
         if (copies != null) {
             preparation.compiler().beginResultOfSave();
         }
+        Typing typing = directives.restartCounters() ? writeTyping(target).restartingCounters() : writeTyping(target);
         return new Program.Update(
                 target, typing, check(target), rows, risks, copies, changes, returning(update.returning(), target));
     }

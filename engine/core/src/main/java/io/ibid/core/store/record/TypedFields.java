@@ -230,7 +230,7 @@ public record TypedFields(
         }
     }
 
-    /** Whether the statement changes an existing document. An import asks for its totals, and is exempt. */
+    /** Whether the statement changes an existing document. An import and the legacy HTTP API write totals, and are exempt. */
     private boolean mayMeetOtherAssignments() {
         return stored != null && stored.isVisible(/* hideHusks= */ true) && !typing.restartsCounters();
     }
