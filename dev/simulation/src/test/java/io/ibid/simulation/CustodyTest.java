@@ -311,6 +311,61 @@ class CustodyTest {
         assertDelivered(sales(1));
     }
 
+    @ParameterizedTest
+    @CsvSource({"UPDATE photos SET note = 1, a", "DELETE FROM photos WHERE true, a", "UPDATE photos SET note = 1, dan"})
+    void work_is_not_given_up_together_with_a_withheld_sale(String work, String lastUser) {
+        dropPermits();
+        logIn("a", SimulatedAuthority.permit(PHOTOS, "true", "false"));
+        sellAndBreak(sales(1));
+        land();
+        fixture.disconnect(ann, server);
+        lab.run(1_000);
+        execute(work);
+        if (!lastUser.equals("a")) {
+            logIn(lastUser, CREW);
+            land();
+        }
+
+        assertThat(giveUpAll())
+                .isInstanceOfSatisfying(
+                        Decided.Failed.class,
+                        failed -> assertThat(failed.cause()).hasMessageContaining("#discard_carried"));
+    }
+
+    @Test
+    void a_user_of_another_crew_gives_up_earlier_work_on_a_delivered_sale() {
+        dropPermits();
+        sellAndBreak(sales(1));
+        land();
+        fixture.disconnect(ann, server);
+        lab.run(1_000);
+        execute("UPDATE photos SET note = 1");
+        logIn("cat", OTHER_CREW);
+        land();
+        assertThat(giveUpAll()).isInstanceOf(Decided.Committed.class);
+    }
+
+    @Test
+    void work_that_the_server_has_refused_is_given_up_with_a_sale() {
+        dropPermits();
+        logIn("a", SimulatedAuthority.permit(PHOTOS, "true", "false"));
+        sellAndBreak(sales(1));
+        execute("UPDATE photos SET note = 1");
+        land();
+        assertThat(giveUpAll()).isInstanceOf(Decided.Committed.class);
+    }
+
+    @Test
+    void work_on_a_delivered_sale_is_given_up_after_the_right_to_write_it_has_ended() {
+        sellAndBreak(sales(1));
+        land();
+        fixture.disconnect(ann, server);
+        execute("UPDATE photos SET note = 1");
+        logIn("a", OTHER_CREW);
+        land();
+        assertThat(giveUpAll()).isInstanceOf(Decided.Committed.class);
+    }
+
     @Test
     void a_directive_gives_up_the_merged_sale_too() {
         sellAndBreak(sales(1));

@@ -401,6 +401,8 @@ final class ShopDayTest {
         assertThat(floor.unreported(refused::contains)).isEqualTo(refused);
         assertThat(floor.lackedByServer(refused)).isEqualTo(refused);
         if (isGivenUp) {
+            String refusal = "SELECT * FROM system:undelivered WHERE reason != 'waiting' AND document_id = " + southern;
+            chain.await("the sale is refused", () -> !tablet.select(refusal).isEmpty());
             tablet.execute("DELETE FROM system:undelivered WHERE document_id = " + southern);
             refused.forEach(floor.model()::remove);
             chain.awaitNone("the later writes count as synced", () -> floor.unreported(northern::contains));

@@ -1,5 +1,6 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Retainer {
     private final Image image;
+    private final SortedMap<Integer, Permissions> rightsOfFormerUsers = new TreeMap<>();
     private final Retention retention;
     private final OwnChanges own;
     private final HiddenCopies stored;
@@ -300,7 +302,10 @@ final class Retainer {
 
     /** Whether giving up the user's work on the document would discard changes of other devices that no server has. */
     boolean isMergedWithUnconfirmed(Pending pending, int user) {
-        ServerReceipt receipt = retention.delivery().receiptOf(pending.key);
+        Permissions ofFormerUser = user == presentUser()
+                ? null
+                : rightsOfFormerUsers.computeIfAbsent(user, number -> LoginTable.permissionsOf(image, number));
+        ServerReceipt receipt = retention.delivery().receiptOf(pending.key, ofFormerUser);
         if (user == presentUser()
                 && pending.base != null
                 && isStoredUndelivered(pending)

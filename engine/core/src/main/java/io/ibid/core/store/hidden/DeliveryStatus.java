@@ -1,5 +1,6 @@
 package io.ibid.core.store.hidden;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -105,7 +106,8 @@ public interface DeliveryStatus {
         return true;
     }
 
-    default ServerReceipt receiptOf(DocumentKey key) {
+    /** @param ofFormerUser the rights of the user whose copy is meant, unless that user is logged in */
+    default ServerReceipt receiptOf(DocumentKey key, @Nullable Permissions ofFormerUser) {
         return ServerReceipt.NONE;
     }
 

@@ -495,8 +495,8 @@ public final class Deliveries implements DeliveryStatus {
     }
 
     @Override
-    public ServerReceipt receiptOf(DocumentKey key) {
-        long commit = settledUpTo(key);
+    public ServerReceipt receiptOf(DocumentKey key, @Nullable Permissions ofFormerUser) {
+        long commit = 0;
         long wallMs = 0;
         for (Map.Entry<PeerKey, PeerAck> each : acks.entrySet()) {
             PeerAck ack = each.getValue();
@@ -504,8 +504,12 @@ public final class Deliveries implements DeliveryStatus {
                 SetAsideList.Entry listed =
                         setAside.outgoing(each.getKey()).documents().get(key);
                 boolean isKeptForReview = listed != null && listed.reason() == SetAsideReason.PERMISSION;
-                commit = Math.max(commit, isKeptForReview ? ack.commit : 0);
-                wallMs = Math.max(wallMs, ack.wallMs);
+                // An acknowledgement also passes the documents that the user's rights have withheld.
+                Permissions rights = Objects.requireNonNullElse(ofFormerUser, ack.rights);
+                if (isKeptForReview || rights.mayWrite(key.collection(), key.id())) {
+                    commit = Math.max(commit, isKeptForReview ? ack.commit : Math.min(ack.commit, settledUpTo(key)));
+                    wallMs = Math.max(wallMs, ack.wallMs);
+                }
             }
         }
         return new ServerReceipt(commit, wallMs);
