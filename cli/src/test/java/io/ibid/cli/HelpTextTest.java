@@ -47,7 +47,7 @@ class HelpTextTest {
         for (String name : List.of("package", "install", "docs")) {
             assertThat(IBID.getSubcommands().get(name).getCommandSpec().options())
                     .filteredOn(option -> !option.usageHelp())
-                    .allMatch(option -> script.contains("\n  " + option.longestName() + " "));
+                    .allMatch(option -> script.matches("(?s).*\n  " + option.longestName() + "\\s.*"));
         }
     }
 }

@@ -48,14 +48,8 @@ class MetadataTest {
      * The first only serves the callers, the second is substituted, the third needs a class loader of its own, and the
      * others map the objects of Java apps.
      */
-    private static final Set<String> EXEMPT = Set.of(
-            "OptionalMethod",
-            "Preloading",
-            "Unloading",
-            "JsonTrees",
-            "Jackson3Support",
-            "Jackson3Annotations",
-            "UserObjects");
+    private static final Set<String> EXEMPT =
+            Set.of("OptionalMethod", "Preloading", "Unloading", "JsonTrees", "Jackson3Support", "Jackson3Annotations");
 
     /** Only Android before API 29 looks for it. */
     private static final String CONSCRYPT = "org.conscrypt.Conscrypt";
