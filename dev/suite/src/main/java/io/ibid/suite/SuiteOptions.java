@@ -49,7 +49,7 @@ record SuiteOptions(Selection selection, Depth depth, boolean isFresh) {
 
     static String help() {
         String parts = Stream.of(LongPart.values())
-                .map(part -> "%17s%-12s%s".formatted("", part, part.description()))
+                .map(part -> "%17s%-13s%s".formatted("", part, part.description()))
                 .collect(joining("\n"));
         return """
             Usage: ./ibid test [--changed | PATH | --step STEP] [--quick | --long [PART]] [--fresh]

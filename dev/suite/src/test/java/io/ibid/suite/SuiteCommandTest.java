@@ -211,7 +211,7 @@ class SuiteCommandTest {
         checkout.write("dev/acceptance/src/test/java/ShopDayTest.java", "");
 
         assertThat(checkout.test("engine/core").output())
-                .contains("cover the changed files: web native postgres shop\n");
+                .contains("cover the changed files: web react_native native postgres shop\n");
     }
 
     private void reportOfPlainTest(String cases) throws IOException {
