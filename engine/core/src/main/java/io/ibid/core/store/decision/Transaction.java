@@ -517,7 +517,9 @@ public final class Transaction implements Target {
                 throw new RefusedModification(i, refusal);
             }
         }
-        Encoded encoded = closed == null ? writer.encode(target, Arrivals.PENDING, hlc) : writer.spliced(closed);
+        Encoded encoded = closed == null
+                ? writer.encode(target, Arrivals.PENDING, hlc, () -> spend(CELL_STEPS))
+                : writer.spliced(closed);
         written(pending, target.vv(), encoded, "Update");
         if (RecordFlags.has(encoded.flags(), RecordFlags.HIDDEN)) {
             List<Path> paths = modifications.stream().map(Modification::path).toList();

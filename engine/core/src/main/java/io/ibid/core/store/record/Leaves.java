@@ -25,6 +25,7 @@ final class Leaves {
     private final Slots slots;
     private final Reading reading;
     private final @Nullable ClosedEntries closed;
+    private final Runnable onField;
     private final List<String> keys = new ArrayList<>();
     private final BitSet expressed = new BitSet();
     private @Nullable Dot[] dots = new Dot[32];
@@ -32,8 +33,12 @@ final class Leaves {
     private boolean isTyped;
     private boolean isHidden;
 
-    /** @param closed the entries of a list that the document lacks, if any */
-    Leaves(Document document, @Nullable ClosedEntries closed) {
+    /**
+     * @param closed the entries of a list that the document lacks, if any
+     * @param onField runs before each field is written, and may end the work by an exception
+     */
+    Leaves(Document document, @Nullable ClosedEntries closed, Runnable onField) {
+        this.onField = onField;
         this.closed = closed;
         this.slots = document.slots();
         this.reading = document.reading();
@@ -68,6 +73,7 @@ final class Leaves {
 
     /** Writes the name and the value of one field of the current map. */
     void entry(BinaryWriter out, Node.Branch branch, int index) {
+        onField.run();
         out.key(branch.name(index));
         keys.add(branch.name(index));
         field(out, branch.field(index));

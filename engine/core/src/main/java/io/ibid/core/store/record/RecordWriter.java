@@ -55,11 +55,16 @@ public final class RecordWriter {
      * @param nowHlc the hybrid clock of the change: a tombstone's age counts from there at the latest
      */
     public Encoded encode(Document document, long commit, long nowHlc) {
+        return encode(document, commit, nowHlc, () -> {});
+    }
+
+    /** @param onField lets a statement check its deadline while a document that is not plain is encoded */
+    public Encoded encode(Document document, long commit, long nowHlc, Runnable onField) {
         if (commit == Arrivals.PENDING) {
             document.stamp(Arrivals.PENDING);
         }
         body.clear();
-        return isPlain(document) ? plain(document, commit) : other(document, commit, nowHlc);
+        return isPlain(document) ? plain(document, commit) : other(document, commit, nowHlc, onField);
     }
 
     /**
@@ -159,7 +164,7 @@ public final class RecordWriter {
     public Encoded spliced(ClosedEntries closed) {
         Document document = closed.document();
         body.clear();
-        Leaves leaves = new Leaves(document, closed);
+        Leaves leaves = new Leaves(document, closed, () -> {});
         leaves.write(value);
         int valueBytes = body.size();
         @Nullable Dot[] dots = leaves.dots();
@@ -293,8 +298,8 @@ public final class RecordWriter {
         }
     }
 
-    private Encoded other(Document document, long commit, long nowHlc) {
-        Leaves leaves = new Leaves(document, null);
+    private Encoded other(Document document, long commit, long nowHlc, Runnable onField) {
+        Leaves leaves = new Leaves(document, null, onField);
         int flags = leaves.flags();
         int valueBytes = 0;
         int hour = 0;
