@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Generates each command's description, first examples and options in docs/reference/commands.md from its help. */
+/** Generates each command's summary, first example and options in docs/reference/commands.md from its help. */
 class CommandsReferenceTest {
     /** Picocli's own command, and those for contributors. */
     private static final Set<String> UNLISTED = Set.of("help", "test", "simulate", "bench");
@@ -29,7 +29,9 @@ class CommandsReferenceTest {
     /** An option that this many commands describe alike is listed only once. */
     private static final int SHARING_COMMANDS_MIN = 3;
 
-    private static final int EXAMPLES_MAX = 2;
+    /** The page sets the address and the key once, as environment variables. */
+    private static final Pattern SAMPLE_ADDRESS =
+            Pattern.compile(" --url (URL|http://127\\.0\\.0\\.1:4080 --api-key KEY)");
 
     /** The options whose meaning configuration.md gives for {@code serve}. */
     private static final Pattern SERVER_OPTION = Pattern.compile("--(s3-|oidc-).*");
@@ -121,10 +123,10 @@ class CommandsReferenceTest {
     }
 
     private static List<String> section(CommandSpec command, Set<ArgumentRow> shared) {
-        List<String> lines =
-                new ArrayList<>(HelpAsMarkdown.paragraph(command.usageMessage().description()));
+        String summary = command.usageMessage().description()[0];
+        List<String> lines = new ArrayList<>(HelpAsMarkdown.paragraph(summary));
         lines.addAll(List.of("", "```sh"));
-        lines.addAll(firstExamples(command));
+        lines.addAll(firstExample(command));
         lines.add("```");
 
         List<List<String>> rows = new ArrayList<>();
@@ -147,12 +149,11 @@ class CommandsReferenceTest {
     }
 
     /** A line that ends in a backslash continues its example on the next one. */
-    private static List<String> firstExamples(CommandSpec command) {
+    private static List<String> firstExample(CommandSpec command) {
         List<String> lines = new ArrayList<>();
-        int complete = 0;
         for (String line : examples(command).toList()) {
-            lines.add(line);
-            if (!line.endsWith("\\") && ++complete == EXAMPLES_MAX) {
+            lines.add(SAMPLE_ADDRESS.matcher(line).replaceAll(""));
+            if (!line.endsWith("\\")) {
                 break;
             }
         }

@@ -1,5 +1,6 @@
 package io.ibid.cli;
 
+import java.util.HashMap;
 import io.ibid.testkit.GeneratedFile;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -12,19 +13,21 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * The table of {@code docs/reference/configuration.md} is generated from the options of {@code serve} and {@code peer}.
+ * The tables of {@code docs/reference/configuration.md} are generated from the options of {@code serve} and {@code peer}.
  */
 class ConfigurationReferenceTest {
     static final List<String> COMMANDS = List.of("serve", "peer");
 
     @Test
     void the_page_lists_every_key() throws IOException {
-        new GeneratedFile("docs/reference/configuration.md", getClass())
-                .checkTable(List.of("Key", "Value", "Command", "Meaning"), rows());
+        Map<String, List<String>> tables = new HashMap<>();
+        rowsByCommand().forEach((command, rows) ->
+                tables.put(command, GeneratedFile.table(List.of("Key", "Value", "Meaning"), rows)));
+        new GeneratedFile("docs/reference/configuration.md", getClass()).checkParts(tables);
     }
 
-    /** An option that both commands describe alike has one row, which also names the form that reads a file. */
-    private static List<List<String>> rows() {
+    /** An option that both commands describe alike has one row, under "both". A row also names the form that reads a file. */
+    private static Map<String, List<List<String>>> rowsByCommand() {
         record Row(String keys, String value, String meaning) {}
         Map<Row, String> commands = new TreeMap<>(
                 Comparator.comparing((Row row) -> row.keys().replace("`", "")).thenComparing(Row::toString));
@@ -38,9 +41,9 @@ class ConfigurationReferenceTest {
                 }
             }
         }
-        List<List<String>> rows = new ArrayList<>();
-        commands.forEach(
-                (row, command) -> rows.add(List.of(row.keys(), "`" + row.value() + "`", command, row.meaning())));
+        Map<String, List<List<String>>> rows = new HashMap<>();
+        commands.forEach((row, command) -> rows.computeIfAbsent(command, unused -> new ArrayList<>())
+                .add(List.of(row.keys(), "`" + row.value() + "`", row.meaning())));
         return rows;
     }
 

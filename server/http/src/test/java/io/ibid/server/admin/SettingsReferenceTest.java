@@ -2,6 +2,8 @@ package io.ibid.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
+import java.util.HashMap;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.Parameter;
 import io.ibid.core.value.Json;
@@ -16,27 +18,28 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Generates the table of docs/reference/settings.md from the {@link Catalogue} and {@code settings.properties}. */
+/** Generates the tables of docs/reference/settings.md from the {@link Catalogue} and {@code settings.properties}. */
 class SettingsReferenceTest {
     @Test
     void the_page_lists_every_parameter() throws IOException {
         Properties descriptions = SettingsHandler.readDescriptions();
-        List<List<String>> rows = new ArrayList<>();
+        Map<String, List<List<String>>> rows = new HashMap<>();
         for (Parameter<?> parameter : Catalogue.all()) {
             String description = (String) descriptions.remove(parameter.name());
             assertThat(description)
                     .as("%s in settings.properties", parameter.name())
                     .isNotBlank();
-            rows.add(List.of(
+            rows.computeIfAbsent(tableOf(parameter), unused -> new ArrayList<>()).add(List.of(
                     "`" + parameter.name() + "`",
                     "`" + Json.write(parameter.standard()) + "`",
-                    parameter.values(),
-                    effect(parameter),
+                    values(parameter),
                     description));
         }
         assertThat(descriptions).as("descriptions without a parameter").isEmpty();
-        new GeneratedFile("docs/reference/settings.md", getClass())
-                .checkTable(List.of("Name", "Default", "Values", "Takes effect", "What it does"), rows);
+        List<String> header = List.of("Name", "Default", "Values", "What it does");
+        Map<String, List<String>> tables = new HashMap<>();
+        rows.forEach((name, rowsOfTable) -> tables.put(name, GeneratedFile.table(header, rowsOfTable)));
+        new GeneratedFile("docs/reference/settings.md", getClass()).checkParts(tables);
     }
 
     @Test
@@ -49,11 +52,16 @@ class SettingsReferenceTest {
         }
     }
 
-    private static String effect(Parameter<?> parameter) {
+    private static String tableOf(Parameter<?> parameter) {
         return switch (parameter.effect()) {
-            case AT_ONCE -> "at once";
-            case AT_START -> "at start";
-            case NONE -> "–";
+            case AT_ONCE -> "at-once";
+            case AT_START -> "at-start";
+            case NONE -> "without-effect";
         };
+    }
+
+    /** An error message says "an integer from 1", where a table needs only "from 1". */
+    private static String values(Parameter<?> parameter) {
+        return parameter.values().replaceFirst("^(an integer|one of|an?) ", "");
     }
 }
