@@ -14,7 +14,6 @@ import { listen, startServer } from '../support/server.mjs';
 const page = (path) => readFileSync(join(repository, path), 'utf8');
 const guide = page('docs/guide/web.md');
 const frameworks = page('docs/guide/frameworks.md');
-const runtimes = page('docs/reference/javascript.md');
 const block = (text, language, number = 1) => text.split(`\`\`\`${language}\n`)[number].split('```')[0];
 
 /** Does what that of Vite's template does. */
@@ -22,6 +21,21 @@ const MAIN = `import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import App from './App';
 createRoot(document.querySelector('main')!).render(<StrictMode><App /></StrictMode>);`;
+
+/** Continues the guide's database in Node. */
+const NODE_APP = `const observer = ditto.store.registerObserver('SELECT * FROM notes', ({ items }) => console.log(\`\${items.length} notes\`));
+
+const photo = await ditto.store.newAttachment(new Blob(['pixels']), { name: 'cat.jpg' });
+const written = await ditto.store.execute('INSERT INTO notes DOCUMENTS (:note)', { note: { _id: { team: 'red', id: 'cat' }, text: 'A cat', photo } });
+await ditto.sync.whenSyncedToServer(written.commitID);
+
+const { items } = await ditto.store.execute("SELECT photo FROM notes WHERE _id.id = 'cat'");
+const fetched = await ditto.store.fetchAttachment(items[0].value.photo);
+console.log(\`\${fetched.metadata.name} has \${(await fetched.data()).length} bytes\`);
+
+observer.cancel();
+await ditto.close();
+`;
 
 const PICTURE = 'R0lGODlhAQABAAAAACH5BAEKAAEALAAAAAABAAEAAAICTAEAOw==';
 
@@ -50,7 +64,7 @@ test('the code of the guide syncs two browsers and Node, and then a photo betwee
     'src/App.tsx': block(guide, 'tsx'),
     'src/Photos.tsx': block(frameworks, 'tsx'),
     'src/main.tsx': MAIN,
-    'node.js': database + block(runtimes, 'js', 2),
+    'node.js': database + NODE_APP,
   };
   for (const [name, code] of Object.entries(files)) {
     writeFileSync(join(root, name), code);

@@ -23,8 +23,8 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Generates each command's summary, first example and options in docs/reference/commands.md from its help. */
 class CommandsReferenceTest {
-    /** Picocli's own command, and those for contributors. */
-    private static final Set<String> UNLISTED = Set.of("help", "test", "simulate", "bench");
+    /** Picocli's own command, and those that exist only in a clone. */
+    private static final Set<String> UNLISTED = Set.of("help", "test", "simulate", "bench", "package", "install");
 
     /** An option that this many commands describe alike is listed only once. */
     private static final int SHARING_COMMANDS_MIN = 3;

@@ -1,10 +1,10 @@
 package io.ibid.cli;
 
-import java.util.HashMap;
 import io.ibid.testkit.GeneratedFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,8 +21,9 @@ class ConfigurationReferenceTest {
     @Test
     void the_page_lists_every_key() throws IOException {
         Map<String, List<String>> tables = new HashMap<>();
-        rowsByCommand().forEach((command, rows) ->
-                tables.put(command, GeneratedFile.table(List.of("Key", "Value", "Meaning"), rows)));
+        rowsByCommand()
+                .forEach((command, rows) ->
+                        tables.put(command, GeneratedFile.table(List.of("Key", "Value", "Meaning"), rows)));
         new GeneratedFile("docs/reference/configuration.md", getClass()).checkParts(tables);
     }
 

@@ -127,6 +127,7 @@ class ManualCodeTest {
     @Test
     void every_java_block_compiles() throws IOException {
         List<Block> blocks = blocks(Path.of("../..", "README.md"));
+        blocks.addAll(blocks(Path.of("../..", "examples/logins/photos.md")));
         try (Stream<Path> pages = Files.walk(DOCS)) {
             for (Path page :
                     pages.filter(file -> file.toString().endsWith(".md")).toList()) {

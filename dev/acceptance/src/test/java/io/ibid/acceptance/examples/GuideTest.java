@@ -97,7 +97,7 @@ final class GuideTest {
     void notes_and_photos_reach_only_the_own_team() throws Exception {
         read("guide/logins.md");
         read("guide/java.md");
-        read("reference/jvm.md");
+        read("../examples/logins/photos.md");
         changeNotesForTeams();
         Example webhook = run("ibid example logins ");
         run("ibid serve ").says("ready http=");

@@ -2,8 +2,6 @@ package io.ibid.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
-import java.util.HashMap;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.Parameter;
 import io.ibid.core.value.Json;
@@ -12,7 +10,9 @@ import io.ibid.testkit.GeneratedFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,11 +29,12 @@ class SettingsReferenceTest {
             assertThat(description)
                     .as("%s in settings.properties", parameter.name())
                     .isNotBlank();
-            rows.computeIfAbsent(tableOf(parameter), unused -> new ArrayList<>()).add(List.of(
-                    "`" + parameter.name() + "`",
-                    "`" + Json.write(parameter.standard()) + "`",
-                    values(parameter),
-                    description));
+            rows.computeIfAbsent(tableOf(parameter), unused -> new ArrayList<>())
+                    .add(List.of(
+                            "`" + parameter.name() + "`",
+                            "`" + Json.write(parameter.standard()) + "`",
+                            values(parameter),
+                            description));
         }
         assertThat(descriptions).as("descriptions without a parameter").isEmpty();
         List<String> header = List.of("Name", "Default", "Values", "What it does");

@@ -3,14 +3,14 @@ package io.ibid.server.openapi;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.ArrayList;
 import io.ibid.server.RealServer;
 import io.ibid.server.openapi.ApiDocument.Operation;
 import io.ibid.testkit.GeneratedFile;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +38,8 @@ final class RoutesReferenceTest {
                 String tag = operation.node().at("/tags/0").asText();
                 if (!tag.equals("aliases")) {
                     String purpose = PURPOSE_BY_TAG.getOrDefault(tag, linkedSummary(operation));
-                    routes.computeIfAbsent(new RouteGroup(operation.role().text(), purpose), unused -> new ArrayList<>())
+                    routes.computeIfAbsent(
+                                    new RouteGroup(operation.role().text(), purpose), unused -> new ArrayList<>())
                             .add(operation);
                 }
             }
@@ -50,7 +51,8 @@ final class RoutesReferenceTest {
     }
 
     private static List<String> row(RouteGroup group, List<Operation> operations) {
-        String names = operations.stream().map(operation -> "`" + operation + "`").collect(joining(", "));
+        String names =
+                operations.stream().map(operation -> "`" + operation + "`").collect(joining(", "));
         String purpose = operations.size() == 1 ? linkedSummary(operations.getFirst()) : group.purpose();
         return List.of(names, "`" + group.role() + "`", purpose);
     }
