@@ -4,6 +4,9 @@ import static io.ibid.simulation.AttachmentLab.ALL_PHOTOS;
 import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.hidden.MergeMarks;
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
@@ -326,10 +329,132 @@ class CustodyTest {
             land();
         }
 
+        assertGivingUpFails();
+    }
+
+    private void assertGivingUpFails() {
         assertThat(giveUpAll())
                 .isInstanceOfSatisfying(
                         Decided.Failed.class,
                         failed -> assertThat(failed.cause()).hasMessageContaining("#discard_carried"));
+    }
+
+    /** Both tablets have a delivered sale. Bob changes it, and meets Ann only after her last contact with the server. */
+    private void bobChangesADeliveredSale(String change) {
+        lab.subscribe(bob, ALL_PHOTOS);
+        sell(sales(1), 1);
+        land();
+        fixture.disconnect(bob, ann);
+        lab.write(bob, t -> TransactionModel.execute(t, change));
+        lab.run(5_000);
+        lab.write(ann, t -> Lab.insert(t, PHOTOS, "f1/own"));
+        lab.run(SyncThreshold.PEER_STATE_SAVE_MS.value());
+        fixture.disconnect(ann, server);
+    }
+
+    private void bobMeetsAnnAndBreaks() {
+        fixture.connect(bob, ann);
+        lab.run(3_000);
+        bob.die(/* isPowerCut= */ true);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UPDATE photos SET text = 1, UPDATE photos SET text = 2, nothing",
+        "UPDATE photos SET text = 1, DELETE FROM photos WHERE true, restart",
+        "UPDATE photos SET text = 1, UPDATE photos SET text = 2, evict",
+        "UPDATE photos UNSET text, UPDATE photos SET text = 2, login"
+    })
+    void work_is_not_given_up_together_with_an_older_change_that_it_has_overwritten(String change, String work, String next) {
+        bobChangesADeliveredSale(change);
+        bobMeetsAnnAndBreaks();
+        execute(work + (work.contains("WHERE") ? " AND" : " WHERE") + " _id = 'f1/1000'");
+        switch (next) {
+            case "evict" -> evict(sales(1));
+            case "login" -> logIn("cat", OTHER_CREW);
+            case "restart" -> {
+                ann.die(/* isPowerCut= */ true);
+                fixture.start(ann);
+            }
+            default -> {}
+        }
+        assertGivingUpFails();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void work_is_not_given_up_together_with_an_older_deletion_that_arrives_after_it(boolean isHidden) {
+        bobChangesADeliveredSale("DELETE FROM photos WHERE true");
+        execute("UPDATE photos SET note = 1 WHERE _id = 'f1/1000'");
+        bobMeetsAnnAndBreaks();
+        if (isHidden) {
+            logIn("cat", OTHER_CREW);
+        }
+        assertGivingUpFails();
+    }
+
+    @Test
+    void later_work_is_given_up_once_the_server_has_the_overwritten_change() {
+        bobChangesADeliveredSale("UPDATE photos SET text = 1");
+        bobMeetsAnnAndBreaks();
+        execute("UPDATE photos SET text = 2");
+        land();
+        fixture.disconnect(ann, server);
+        execute("UPDATE photos SET text = 3");
+        assertThat(giveUpAll()).isInstanceOf(Decided.Committed.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_mark_of_a_merge_leaves_with_its_document(boolean isEvictedFirst) {
+        sellAndBreak(sales(1));
+        execute("UPDATE photos SET text = 2");
+        if (isEvictedFirst) {
+            evict(sales(1));
+        }
+        assertThat(markedCommit()).isPositive();
+        land();
+        if (!isEvictedFirst) {
+            evict(sales(1));
+        }
+        assertThat(markedCommit()).isZero();
+    }
+
+    private long markedCommit() {
+        try (Published now = database().published()) {
+            return MergeMarks.commitOf(now.image(), new DocumentKey(PHOTOS, DocumentId.of(Value.of("f1/1000"))));
+        }
+    }
+
+    @Test
+    void work_is_not_given_up_together_with_a_sale_that_an_earlier_users_rights_have_withheld() {
+        dropPermits();
+        logIn("cat", SimulatedAuthority.permit(PHOTOS, "true", "false"));
+        sellAndBreak(sales(1));
+        land();
+        fixture.disconnect(ann, server);
+        logIn("a", CREW);
+        execute("UPDATE photos SET note = 1");
+        logIn("dan", OTHER_CREW);
+        assertGivingUpFails();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UPDATE photos SET text = 2, true", "DELETE FROM photos WHERE true, true", "UPDATE photos SET text = 2, false"})
+    void a_forbidden_edit_of_a_servers_document_is_given_up_among_busy_neighbours(String work, boolean isRefused) {
+        logIn("a", SimulatedAuthority.permit(PHOTOS, "true", "false"));
+        lab.write(server, t -> Lab.insert(t, PHOTOS, "f1/menu", "text", 0));
+        lab.write(server, t -> Lab.set(t, PHOTOS, "f1/menu", "text", 1));
+        land();
+        if (!isRefused) {
+            fixture.disconnect(ann, server);
+        }
+        execute(work);
+        lab.run(3_000);
+        sell(sales(1), 1);
+
+        assertThat(giveUpAll()).isInstanceOf(Decided.Committed.class);
+        assertThat(database().sync().status().undeliveredWork()).isEmpty();
     }
 
     @Test

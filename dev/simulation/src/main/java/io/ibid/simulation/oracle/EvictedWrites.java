@@ -66,7 +66,7 @@ final class EvictedWrites {
         return everShown.getOrDefault(key, new TreeMap<>()).getOrDefault(peer, VersionVector.EMPTY);
     }
 
-    void gaveUp(int peer, DocumentKey key) {
+    void gaveUpRefused(int peer, DocumentKey key) {
         givenUp.computeIfAbsent(peer, first -> new TreeSet<>()).add(key);
     }
 
@@ -82,20 +82,22 @@ final class EvictedWrites {
         for (Written transaction : writes) {
             Dot dot = transaction.dot(key);
             if (transaction.origin() == device
-                    || !(covers(before.record(key), dot)
-                            || covers(before.retained().carried(key), dot))
+                    || !holds(before, key, dot)
                     || !shares.count("I15", isInCustody(device, key))) {
                 continue;
             }
-            boolean isKept = covers(after.record(key), dot)
-                    || after.retained().copies(key).stream().anyMatch(copy -> covers(copy.record(), dot));
-            if (!isKept && !wasStored(key, dot, guarantees::isServer) && !listsOverflow(after)) {
+            if (!holds(after, key, dot) && !wasStored(key, dot, guarantees::isServer) && !listsOverflow(after)) {
                 throw new Violation(
                         "I15",
                         "peer " + device + " has discarded transaction " + transaction.id() + " of peer "
                                 + transaction.origin() + " in " + Oracle.name(key) + ", which no server has had");
             }
         }
+    }
+
+    private static boolean holds(Published state, DocumentKey key, Dot dot) {
+        return covers(state.record(key), dot)
+                || state.retained().copies(key).stream().anyMatch(copy -> covers(copy.record(), dot));
     }
 
     private boolean isInCustody(int device, DocumentKey key) {

@@ -827,8 +827,8 @@ public final class Oracle {
 
     // ---- convergence
 
-    void gaveUp(int device, DocumentKey key) {
-        evictedWrites.gaveUp(device, key);
+    void gaveUpRefused(int device, DocumentKey key) {
+        evictedWrites.gaveUpRefused(device, key);
     }
 
     /** See {@link EvictedWrites#requireKept}. */

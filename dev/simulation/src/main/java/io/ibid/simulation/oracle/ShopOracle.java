@@ -1,5 +1,6 @@
 package io.ibid.simulation.oracle;
 
+import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Slot;
@@ -197,11 +198,20 @@ public final class ShopOracle {
      * may still arrive.
      */
     public void gaveUp(int device, String user, DocumentKey key) {
-        oracle.gaveUp(device, key);
+        if (isRefused(peers.get(device), key)) {
+            oracle.gaveUpRefused(device, key);
+        }
         for (Write write : writes) {
             if (write.device() == device && write.user.equals(user) && write.key.equals(key)) {
                 write.isGivenUp = true;
             }
+        }
+    }
+
+    private static boolean isRefused(SimulatedPeer device, DocumentKey key) {
+        try (Published state = published(device)) {
+            return Objects.requireNonNull(device.process()).database().sync().status().undelivered().list(state).stream()
+                    .anyMatch(work -> work.document().equals(key) && work.reason().equals(SetAsideReason.PERMISSION.label()));
         }
     }
 

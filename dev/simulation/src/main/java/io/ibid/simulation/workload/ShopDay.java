@@ -183,6 +183,9 @@ public final class ShopDay {
         write(
                 device,
                 transaction -> {
+                    if (transaction.isMergedWithCarried(key.collection(), key.id(), author)) {
+                        return; // the statement fails
+                    }
                     simulation.trace(device.address(), "give up", Oracle.name(key) + " of " + author);
                     oracle.gaveUp(device.number(), author, key);
                     transaction.giveUp(key.collection(), key.id(), author);

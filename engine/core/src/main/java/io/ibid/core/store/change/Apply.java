@@ -228,6 +228,7 @@ public final class Apply {
                 int collection = tables.collection(tombstone.key().collection());
                 tables.reap(collection, record, tombstone.stub());
                 purgeRecords.add(batch, collection, record);
+                removeMergeMark(tombstone.key());
             }
         }
         for (DocumentKey reported : reap.evictions()) {
@@ -258,6 +259,9 @@ public final class Apply {
                 Record record = base.record(evict.key());
                 if (record != null || evict.retained() != null || retained.hasReleased(evict.key())) {
                     evict(collection, evict.key(), record, evict.stub());
+                }
+                if (evict.retained() == null) {
+                    removeMergeMark(evict.key());
                 }
                 retain(evict);
                 recordVersion(collection, evict);
@@ -315,11 +319,18 @@ public final class Apply {
                 copies.stream().map(copy -> copy.record().vv()).reduce(VersionVector.EMPTY, VersionVector::join);
         if (record == null) {
             evict(collection, key, null, Eviction.stubOf(base.eviction(collection, key.id())));
+            removeMergeMark(key);
         } else if (!sent.isAtMost(record.vv())) {
             // A remote peer that has only the copy would otherwise see no reason to send it back.
             tables.addEviction(collection, key.id());
             behindReleasedCopy.add(key);
             evicts = true;
+        }
+    }
+
+    private void removeMergeMark(DocumentKey key) {
+        if (!change.node().isServer()) {
+            retained.removeMergeMark(key);
         }
     }
 

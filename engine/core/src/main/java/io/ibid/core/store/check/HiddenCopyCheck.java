@@ -1,5 +1,6 @@
 package io.ibid.core.store.check;
 
+import io.ibid.core.store.hidden.MergeMarks;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.hidden.DeliveredEviction;
@@ -91,6 +92,7 @@ final class HiddenCopyCheck {
                         "the copy has no token for the attachment " + id);
             }
             case HiddenKeys.SIZE, HiddenKeys.DELIVERED_SIZE -> {} // compared in finish
+            case HiddenKeys.MERGE_MARK -> MergeMarks.commitOf(image, retained.document(key));
             case HiddenKeys.MIGRATED -> {}
             default -> check.add(TABLE, key, "its kind is unknown");
         }

@@ -1,5 +1,7 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.store.hidden.Custody;
+import io.ibid.core.store.hidden.MergeMarks;
 import io.ibid.core.auth.HeldSets;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Rules;
@@ -459,6 +461,8 @@ public final class LoginDecision {
             Permissions recorded = LoginTable.presentPermissions(image);
             List<Change.DocumentChange> writes = new ArrayList<>();
             List<SidePut> puts = new ArrayList<>();
+            List<SidePut> marks = new ArrayList<>();
+            Custody custody = new Custody(image, delivery);
             retained.forEachSuspension(user, position, suspended -> {
                 DocumentKey key = suspended.key();
                 position = key;
@@ -471,11 +475,15 @@ public final class LoginDecision {
                     Delta delta = copy.document().extract(Known.NOTHING);
                     if (stored.base == null || DocumentBounds.fits(stored.base.document(), delta)) {
                         writes.add(new Change.Write(key, () -> delta, null, stored.stub(), null));
+                        if (stored.base != null && custody.endsWithUnconfirmedArrival(stored.base)) {
+                            marks.add(MergeMarks.put(image, key, head.commitId() + 1));
+                        }
                     }
                     puts.add(new Suspension(was.after(), was.upTo(), false).put(image, user, key));
                 }
                 return copy == null || !StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS.isReachedBy(puts.size());
             });
+            puts.addAll(marks);
             return puts.isEmpty()
                     ? Change.NOTHING
                     : new Change.Local(

@@ -1,5 +1,8 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.ChangeValue;
+import io.ibid.core.store.hidden.MergeMarks;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Author;
@@ -40,6 +43,7 @@ public final class RedatingDecision {
     private final HiddenCopies retained;
     private final RecordWriter writer;
     private final Predicate<Actor> isOwn;
+    private final List<SidePut> marks = new ArrayList<>();
 
     private RedatingDecision(Head head) {
         this.head = head;
@@ -70,7 +74,7 @@ public final class RedatingDecision {
         return writes.isEmpty()
                 ? Change.NOTHING
                 : new Change.Local(
-                        hlc, writes, List.of(), head.effects(image.identity().epoch()));
+                        hlc, writes, marks, head.effects(image.identity().epoch()));
     }
 
     /**
@@ -97,6 +101,9 @@ public final class RedatingDecision {
         if (record == null) {
             writes.add(evict);
         } else {
+            if (!head.isServer() && ChangeValue.of(image, record).isOfUnit()) {
+                marks.add(MergeMarks.put(image, key, head.commitId() + 1)); // no server has accepted the misdated merge
+            }
             Document redated = redating.apply(record.document());
             writes.add(new Change.Write(
                     key, () -> redated.extract(Known.NOTHING), evict, left, edited(key, record, redated, hlc)));

@@ -1,6 +1,5 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -9,7 +8,6 @@ import io.ibid.core.store.hidden.Custody;
 import io.ibid.core.store.hidden.DeliveryStatus;
 import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.hidden.Keeper;
-import io.ibid.core.store.hidden.ServerReceipt;
 import io.ibid.core.store.hidden.Suspension;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
@@ -40,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Retainer {
     private final Image image;
-    private final SortedMap<Integer, Permissions> rightsOfFormerUsers = new TreeMap<>();
     private final Retention retention;
     private final OwnChanges own;
     private final HiddenCopies stored;
@@ -302,14 +299,12 @@ final class Retainer {
 
     /** Whether giving up the user's work on the document would discard changes of other devices that no server has. */
     boolean isMergedWithUnconfirmed(Pending pending, int user) {
-        Permissions ofFormerUser = user == presentUser()
-                ? null
-                : rightsOfFormerUsers.computeIfAbsent(user, number -> LoginTable.permissionsOf(image, number));
-        ServerReceipt receipt = retention.delivery().receiptOf(pending.key, ofFormerUser);
+        DeliveryStatus delivery = retention.delivery();
+        long confirmedUpTo = Math.max(delivery.settledUpTo(pending.key), delivery.keptForReviewUpTo(pending.key));
         if (user == presentUser()
                 && pending.base != null
                 && isStoredUndelivered(pending)
-                && custody.hasUnconfirmedChangesOfOthers(pending.base, receipt)) {
+                && (endsWithUnconfirmedArrival(pending) || custody.hasUnconfirmedChangesOfOthers(pending.base, confirmedUpTo))) {
             return true;
         }
         Record copy = user < 0 ? null : stored.get(user, pending.key);
@@ -319,9 +314,14 @@ final class Retainer {
         // Acknowledgements pass a copy while its user is away, and only the present user's is listed as refused.
         Suspension suspension = stored.suspension(user, pending.key);
         if (suspension != null && (user != presentUser() || !isRefused(pending))) {
-            receipt = receipt.limitedTo(suspension.after());
+            confirmedUpTo = Math.min(confirmedUpTo, suspension.after());
         }
-        return custody.hasUnconfirmedChangesOfOthers(copy, receipt);
+        return custody.hasUnconfirmedChangesOfOthers(copy, confirmedUpTo);
+    }
+
+    /** See {@link Custody#endsWithUnconfirmedArrival}. */
+    boolean endsWithUnconfirmedArrival(Pending pending) {
+        return pending.base != null && custody.endsWithUnconfirmedArrival(pending.base);
     }
 
     /** Drops the user's stored copy. Returns whether there was one. */

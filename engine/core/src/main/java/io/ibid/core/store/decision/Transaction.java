@@ -1,5 +1,6 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.store.hidden.MergeMarks;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
@@ -576,6 +577,7 @@ public final class Transaction implements Target {
         note(pending);
         Change.Evict evicted = pending.evicted();
         if (copy != null) {
+            markIfMerged(pending);
             // The writes of this transaction leave the store with the copy, so the stub must cover them.
             evicted = new Change.Evict(
                     pending.key,
@@ -689,6 +691,7 @@ public final class Transaction implements Target {
         if (copy == null) {
             evictStored(pending, null, carried(pending), keeper.ofStored(record));
         } else {
+            markIfMerged(pending);
             evictStored(pending, copy, null, null);
         }
     }
@@ -786,9 +789,17 @@ public final class Transaction implements Target {
             }
             dot = new Dot(time, actorFor(pending.stub().author(vv, epochAuthor), vv));
             pending.begin(dot);
+            markIfMerged(pending);
             lastEvent = dot;
         }
         return dot;
+    }
+
+    /** Called when the stored version becomes part of the user's work, by a write or as a copy. */
+    private void markIfMerged(Pending pending) {
+        if (retainer.endsWithUnconfirmedArrival(pending)) {
+            sidePuts.add(MergeMarks.put(image, pending.key, head.commitId() + 1));
+        }
     }
 
     private Actor actorFor(Author writing, VersionVector vv) {

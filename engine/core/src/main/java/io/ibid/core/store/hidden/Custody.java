@@ -4,8 +4,6 @@ import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.CounterStarts;
 import io.ibid.core.crdt.Dot;
-import io.ibid.core.crdt.HybridClock;
-import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.FormerIdentities;
 import io.ibid.core.store.image.Image;
@@ -63,22 +61,39 @@ public final class Custody {
     /**
      * Whether a version with undelivered work also has changes of other devices that no server is known to have. The two
      * cannot be separated, because a version lacks the values that its writes have replaced.
+     *
+     * @param confirmedUpTo a server has stored this device's work up to this commit, or keeps it for a review
      */
-    public boolean hasUnconfirmedChangesOfOthers(Record record, ServerReceipt receipt) {
-        if (!appliesTo(record) || !delivery.hasHadNeighbours()) {
+    public boolean hasUnconfirmedChangesOfOthers(Record record, long confirmedUpTo) {
+        if (MergeMarks.commitOf(image, record.key()) > confirmedUpTo) {
+            return appliesTo(record);
+        }
+        // A store of an earlier release, and a salvaged one, lack marks.
+        if (!mayHaveChangesOfNeighbours(record)) {
             return false;
         }
         Arrivals arrivals = record.document().arrivals();
         for (int i = 0; i < arrivals.size(); i++) {
-            if (arrivals.commit(i) > receipt.commit() && isOfOtherDevice(arrivals.dot(i))) {
+            if (arrivals.commit(i) > confirmedUpTo && isOfOtherDevice(arrivals.dot(i))) {
                 return true;
             }
         }
-        // A document does not record the arrival of an event that is overwritten or deleted, so its time must decide.
-        VersionVector overwritten = record.vv().filter(event -> arrivals.indexOf(event) < 0 && isOfOtherDevice(event));
-        return record.commit() > receipt.commit()
-                && !overwritten.isEmpty()
-                && HybridClock.milliseconds(overwritten.maxHlc()) > receipt.wallMs();
+        return false;
+    }
+
+    /**
+     * Whether a remote peer has made the last change of a stored document, and no server is known to have the result. The
+     * next local change ends this evidence, and so must leave a {@linkplain MergeMarks mark}.
+     */
+    public boolean endsWithUnconfirmedArrival(Record stored) {
+        return mayHaveChangesOfNeighbours(stored)
+                && ChangeValue.of(image, stored).isOfUnit()
+                && mustCarry(stored)
+                && stored.commit() > delivery.keptForReviewUpTo(stored.key());
+    }
+
+    private boolean mayHaveChangesOfNeighbours(Record record) {
+        return delivery.hasHadNeighbours() && appliesTo(record);
     }
 
     /** Shared counter starts and INITIAL documents belong to no device. */

@@ -1,6 +1,5 @@
 package io.ibid.core.store.hidden;
 
-import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -106,9 +105,9 @@ public interface DeliveryStatus {
         return true;
     }
 
-    /** @param ofFormerUser the rights of the user whose copy is meant, unless that user is logged in */
-    default ServerReceipt receiptOf(DocumentKey key, @Nullable Permissions ofFormerUser) {
-        return ServerReceipt.NONE;
+    /** Returns the commit up to which a server keeps the refused document for a review, or 0 if none does. */
+    default long keptForReviewUpTo(DocumentKey key) {
+        return 0;
     }
 
     /** Whether a final recipient (see {@link #endsAt}) has a stored document's changes up to a commit. */

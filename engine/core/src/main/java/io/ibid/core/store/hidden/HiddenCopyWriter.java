@@ -214,6 +214,14 @@ public final class HiddenCopyWriter {
         return now;
     }
 
+    /** Removes the mark of a document that is no longer stored, unless a user's copy still needs it. */
+    public void removeMergeMark(DocumentKey key) {
+        byte[] mark = MergeMarks.key(base, key);
+        if (base.snapshot().get(mark) != null && copies(key).stream().allMatch(Copy::isCarried)) {
+            batch.remove(mark);
+        }
+    }
+
     private int number(DocumentKey key) {
         return base.names().collections.number(key.collection());
     }

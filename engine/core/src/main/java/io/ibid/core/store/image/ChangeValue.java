@@ -49,6 +49,11 @@ public record ChangeValue(boolean evicted, int origin, boolean isMerged, long ow
         return origin != 0 || isMerged;
     }
 
+    /** Whether a remote peer's unit has made the last change. */
+    public boolean isOfUnit() {
+        return isReceived() || ownCommit > 0;
+    }
+
     /**
      * Returns the commit of this store's last write of the document, or 0 if there is none. If that is uncertain, the
      * result is too high.

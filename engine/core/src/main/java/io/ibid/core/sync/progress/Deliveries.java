@@ -16,7 +16,6 @@ import io.ibid.core.store.decision.ServerLoss;
 import io.ibid.core.store.hidden.DeliveryStatus;
 import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.hidden.KeepingPolicy;
-import io.ibid.core.store.hidden.ServerReceipt;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.store.image.LoginTable;
@@ -495,24 +494,16 @@ public final class Deliveries implements DeliveryStatus {
     }
 
     @Override
-    public ServerReceipt receiptOf(DocumentKey key, @Nullable Permissions ofFormerUser) {
+    public long keptForReviewUpTo(DocumentKey key) {
         long commit = 0;
-        long wallMs = 0;
         for (Map.Entry<PeerKey, PeerAck> each : acks.entrySet()) {
             PeerAck ack = each.getValue();
-            if (ack.isServer && ack.commit > 0) {
-                SetAsideList.Entry listed =
-                        setAside.outgoing(each.getKey()).documents().get(key);
-                boolean isKeptForReview = listed != null && listed.reason() == SetAsideReason.PERMISSION;
-                // An acknowledgement also passes the documents that the user's rights have withheld.
-                Permissions rights = Objects.requireNonNullElse(ofFormerUser, ack.rights);
-                if (isKeptForReview || rights.mayWrite(key.collection(), key.id())) {
-                    commit = Math.max(commit, isKeptForReview ? ack.commit : Math.min(ack.commit, settledUpTo(key)));
-                    wallMs = Math.max(wallMs, ack.wallMs);
-                }
+            SetAsideList.Entry listed = setAside.outgoing(each.getKey()).documents().get(key);
+            if (ack.isServer && listed != null && listed.reason() == SetAsideReason.PERMISSION) {
+                commit = Math.max(commit, ack.commit);
             }
         }
-        return new ServerReceipt(commit, wallMs);
+        return commit;
     }
 
     @Override
