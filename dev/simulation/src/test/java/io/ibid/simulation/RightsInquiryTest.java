@@ -2,6 +2,9 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.function.Function;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.context.SessionContext;
@@ -93,27 +96,54 @@ class RightsInquiryTest {
         assertThat(sync(dan).facts().areRightsOutdated()).isTrue();
     }
 
-    @Test
-    void an_answer_lapses_unless_it_is_repeated() {
-        List<Message> echoes = new ArrayList<>();
+    /** Lets Bob's tablet answer each question itself, in place of passing it on. */
+    private void bobAnswers(Function<Message.RightsQuestion, Message> answer) {
         sync(bob).intercept(new Interceptor() {
             @Override
             public Message inbound(SessionContext session, Message message) {
-                if (message instanceof Message.RightsQuestion question && echoes.isEmpty()) {
-                    echoes.add(question.held());
-                    session.send(question.held());
+                if (message instanceof Message.RightsQuestion question) {
+                    session.send(answer.apply(question));
+                    return new Message.RightsQuestion(question.held(), question.signature(), 0);
                 }
                 return message;
             }
         });
-        assertThat(isDanOutdated()).isTrue();
+    }
 
-        lab.run(15 * 60_000);
+    @Test
+    void a_neighbour_cannot_forge_an_answer() {
+        bobAnswers(question -> new Message.RightsChanged(question.held(), question.signature()));
         assertThat(isDanOutdated()).isFalse();
+    }
 
+    @Test
+    void an_answer_lasts_while_the_server_repeats_it() {
         changeMemberships();
-        lab.run(25 * 60_000);
+        lab.run(20 * 60_000);
         assertThat(isDanOutdated()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_answer_lapses_although_a_neighbour_replays_it(boolean namesNewQuestion) {
+        List<Message.RightsChanged> answers = new ArrayList<>();
+        sync(dan).intercept(new Interceptor() {
+            @Override
+            public Message inbound(SessionContext session, Message message) {
+                if (message instanceof Message.RightsChanged answer) {
+                    answers.add(answer);
+                }
+                return message;
+            }
+        });
+        changeMemberships();
+        assertThat(isDanOutdated()).isTrue();
+        Message.RightsChanged last = answers.getLast();
+
+        bobAnswers(question -> namesNewQuestion ? new Message.RightsChanged(question.held(), last.signature()) : last);
+        lab.run(15 * 60_000);
+
+        assertThat(isDanOutdated()).isFalse();
     }
 
     @Test

@@ -90,6 +90,11 @@ public final class VersionSigner {
                 deviceKey::sign);
     }
 
+    /** Signs a message that is no version. It must begin with a text that names its purpose. Any thread. */
+    public byte[] signMessage(byte[] message) {
+        return signer.apply(message);
+    }
+
     int generation() {
         return generation;
     }

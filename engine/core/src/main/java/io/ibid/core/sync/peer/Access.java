@@ -134,6 +134,10 @@ public final class Access {
         signer = next;
     }
 
+    public @Nullable VersionSigner signer() {
+        return signer;
+    }
+
     public void setFormerSigners(FormerSigners next) {
         formerSigners = next;
     }

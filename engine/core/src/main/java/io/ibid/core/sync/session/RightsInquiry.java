@@ -1,7 +1,8 @@
 package io.ibid.core.sync.session;
 
+import io.ibid.core.sync.wire.HeldRights;
+import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.auth.Login;
-import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
@@ -26,14 +27,15 @@ import org.slf4j.Logger;
 /**
  * Tells a device that reaches only other devices whether its sets have changed at the server. Its neighbours flood its
  * question until one has a server, and the answer returns on the same path. The device signs the question, so that the
- * server answers nobody else's guesses. But neighbours can test guesses against its hash, and can forge an answer. So an
- * answer grants nothing, only feeds the diagnosis, and lapses unless it is repeated. Loop only.
+ * server answers nobody else's guesses, and the certificate authority signs the answer. An answer only feeds the diagnosis.
+ * It lapses unless it is repeated, because the sets may change back. Loop only.
  */
 public final class RightsInquiry {
     private static final Logger log = Logs.of(RightsInquiry.class);
 
-    /** Starts the signed bytes, so that no other signature of the device can pass for a question. */
-    private static final String DOMAIN = "ibid rights question 1";
+    // These start the signed bytes, so that no other signature can pass for a question or an answer.
+    private static final String QUESTION_DOMAIN = "ibid rights question 1";
+    private static final String ANSWER_DOMAIN = "ibid rights answer 1";
 
     private static final long FIRST_PAUSE_MS = 20_000;
     private static final long PAUSE_MS_MAX = 300_000;
@@ -60,8 +62,11 @@ public final class RightsInquiry {
     private final Backoff backoff = new Backoff(FIRST_PAUSE_MS, PAUSE_MS_MAX);
     private long nextQuestionMs = Long.MIN_VALUE;
 
+    /** This device's last question, until it is answered. */
+    private @Nullable HeldRights asked;
+
     /** The user and the sets that the server has called outdated. */
-    private Message.@Nullable RightsChanged answer;
+    private @Nullable HeldRights answer;
 
     private long answeredMs;
 
@@ -72,15 +77,15 @@ public final class RightsInquiry {
 
     /** Returns whether the server has said that the sets which this device holds have changed. */
     public boolean areOwnRightsOutdated() {
-        return answer != null && answer.equals(ownState());
+        return answer != null && answer.equals(ownState(answer.nonce()));
     }
 
-    private Message.RightsChanged ownState() {
+    private HeldRights ownState(long nonce) {
         Access access = host.access();
-        return new Message.RightsChanged(
+        return new HeldRights(
                 host.config().peerKey(),
                 access.login().grant().userId(),
-                access.ownPermissions().members().hash());
+                access.ownPermissions().members().hash(), nonce);
     }
 
     /** Called every few seconds for each open session. */
@@ -98,8 +103,9 @@ public final class RightsInquiry {
             nextQuestionMs = nowMs + backoff.nextDelayMs();
             List<Session> open = openSessions();
             if (open.stream().noneMatch(RightsInquiry::isWithServer)) {
-                Message.RightsChanged held = ownState();
-                byte[] signature = host.env().signatures().sign(signedBytes(held));
+                HeldRights held = ownState(host.env().randomness().below(Long.MAX_VALUE));
+                asked = held;
+                byte[] signature = host.env().signatures().sign(signedBytes(QUESTION_DOMAIN, held));
                 Message question = new Message.RightsQuestion(held, new Value.Binary(signature), HOPS_MAX);
                 open.forEach(session -> send(session, question));
             }
@@ -117,8 +123,8 @@ public final class RightsInquiry {
                                 .equals(login.sets().permissions().members()));
     }
 
-    private static byte[] signedBytes(Message.RightsChanged held) {
-        return held.writeTo(new ByteWriter().text(DOMAIN)).toByteArray();
+    private static byte[] signedBytes(String domain, HeldRights held) {
+        return held.writeTo(new ByteWriter().text(domain)).toByteArray();
     }
 
     private List<Session> openSessions() {
@@ -160,37 +166,50 @@ public final class RightsInquiry {
     }
 
     private void evaluate(Session from, Message.RightsQuestion question) {
-        Message.RightsChanged held = question.held();
+        HeldRights held = question.held();
+        VersionSigner authority = host.access().signer();
+        if (authority == null) {
+            return; // a server without a certificate authority has no logins
+        }
         SignerRights rights = new SignerRights(from.memberships(), host.env().clock()::wallMs);
         Published state = host.published();
-        List<Permissions> present = new ArrayList<>(1);
+        List<Message.RightsChanged> answers = new ArrayList<>(1);
         Runnable work = () -> {
             byte[] signature = question.signature().bytes();
-            if (host.env().signatures().isSigned(held.device(), signedBytes(held), signature)) {
-                rights.presentRightsOf(held.device(), held.userId(), state).ifPresent(present::add);
+            if (host.env().signatures().isSigned(held.device(), signedBytes(QUESTION_DOMAIN, held), signature)
+                    && rights.presentRightsOf(held.device(), held.userId(), state)
+                            .filter(present -> !present.members().hash().equals(held.sets()))
+                            .isPresent()) {
+                byte[] signed = authority.signMessage(signedBytes(ANSWER_DOMAIN, held));
+                answers.add(new Message.RightsChanged(held, new Value.Binary(signed)));
             }
         };
         host.env().offload().run(work, failure -> {
             state.close();
             if (failure != null) {
                 log.debug("Evaluating the sets of device {} failed: {}", held.device(), failure.getMessage());
-            } else if (!present.isEmpty()
-                    && !present.getFirst().members().hash().equals(held.sets())) {
-                on(held);
             }
+            answers.forEach(this::on);
         });
     }
 
     void on(Message.RightsChanged changed) {
-        if (changed.equals(ownState())) {
-            answer = changed;
+        if (changed.held().equals(asked) && isSignedByAuthority(changed)) {
+            answer = asked;
+            asked = null;
             answeredMs = host.env().clock().monotonicMs();
             host.refreshStatus();
         }
-        Session asker = askers.remove(changed.device());
+        Session asker = askers.remove(changed.held().device());
         if (asker != null) {
             send(asker, changed);
         }
+    }
+
+    private boolean isSignedByAuthority(Message.RightsChanged changed) {
+        byte[] message = signedBytes(ANSWER_DOMAIN, changed.held());
+        return host.access().login().authorities().stream()
+                .anyMatch(authority -> host.env().signatures().isSigned(authority, message, changed.signature().bytes()));
     }
 
     /** A session flushes its messages only at the end of its own events. */

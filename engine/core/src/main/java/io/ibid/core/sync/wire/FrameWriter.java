@@ -158,7 +158,7 @@ public final class FrameWriter {
             case Message.Sets m -> out.blob(SetsCodec.write(m.step()));
             case Message.Permit m -> out.blob(m.encoded());
             case Message.RightsQuestion m -> out.blob(m.encode());
-            case Message.RightsChanged m -> out.blob(m.writeTo(new ByteWriter()).toByteArray());
+            case Message.RightsChanged m -> out.blob(m.encode());
             case Message.Renew m -> out.blob(m.credential());
             case Message.Ping m -> out.u8(m.isReply() ? 1 : 0).fixed64(m.payload());
             case Message.Fault m ->

@@ -10,7 +10,6 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
-import io.ibid.core.value.MerkleSet;
 import io.ibid.core.value.Value;
 import java.util.Collections;
 import java.util.List;
@@ -544,10 +543,9 @@ public sealed interface Message {
     /**
      * Both: a device asks its server, through neighbours, whether its sets have changed.
      *
-     * @param held the answer that the server gives if they have
      * @param signature the device's
      */
-    record RightsQuestion(RightsChanged held, Value.Binary signature, int hopsLeft) implements Message {
+    record RightsQuestion(HeldRights held, Value.Binary signature, int hopsLeft) implements Message {
         byte[] encode() {
             return held.writeTo(new ByteWriter())
                     .bytes(signature.bytes())
@@ -557,19 +555,22 @@ public sealed interface Message {
 
         static RightsQuestion read(ByteReader in) {
             return new RightsQuestion(
-                    RightsChanged.read(in), new Value.Binary(in.bytes(Signatures.BYTES)), in.varint(Byte.MAX_VALUE));
+                    HeldRights.read(in), new Value.Binary(in.bytes(Signatures.BYTES)), in.varint(Byte.MAX_VALUE));
         }
     }
 
-    /** Both: the sets of a user's login on a device do not have this hash at the server. */
-    record RightsChanged(PeerKey device, String userId, MerkleSet.Hash sets) implements Message {
-        public ByteWriter writeTo(ByteWriter out) {
-            sets.write(out.bytes(device.bytes()).text(userId));
-            return out;
+    /**
+     * Both: the server has other sets than a {@link RightsQuestion} names.
+     *
+     * @param signature the certificate authority's
+     */
+    record RightsChanged(HeldRights held, Value.Binary signature) implements Message {
+        byte[] encode() {
+            return held.writeTo(new ByteWriter()).bytes(signature.bytes()).toByteArray();
         }
 
         static RightsChanged read(ByteReader in) {
-            return new RightsChanged(PeerKey.of(in.bytes(PeerKey.LENGTH)), in.text(), MerkleSet.Hash.read(in));
+            return new RightsChanged(HeldRights.read(in), new Value.Binary(in.bytes(Signatures.BYTES)));
         }
     }
 
