@@ -4,21 +4,21 @@ import static io.ibid.simulation.AttachmentLab.ALL_PHOTOS;
 import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.value.DocumentId;
-import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.store.hidden.MergeMarks;
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.check.Check;
+import io.ibid.core.store.hidden.MergeMarks;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.OptionalCapabilities;
 import io.ibid.simulation.machine.PowerCutStorage;
@@ -365,7 +365,8 @@ class CustodyTest {
         "UPDATE photos SET text = 1, UPDATE photos SET text = 2, evict",
         "UPDATE photos UNSET text, UPDATE photos SET text = 2, login"
     })
-    void work_is_not_given_up_together_with_an_older_change_that_it_has_overwritten(String change, String work, String next) {
+    void work_is_not_given_up_together_with_an_older_change_that_it_has_overwritten(
+            String change, String work, String next) {
         bobChangesADeliveredSale(change);
         bobMeetsAnnAndBreaks();
         execute(work + (work.contains("WHERE") ? " AND" : " WHERE") + " _id = 'f1/1000'");
@@ -440,7 +441,11 @@ class CustodyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UPDATE photos SET text = 2, true", "DELETE FROM photos WHERE true, true", "UPDATE photos SET text = 2, false"})
+    @CsvSource({
+        "UPDATE photos SET text = 2, true",
+        "DELETE FROM photos WHERE true, true",
+        "UPDATE photos SET text = 2, false"
+    })
     void a_forbidden_edit_of_a_servers_document_is_given_up_among_busy_neighbours(String work, boolean isRefused) {
         logIn("a", SimulatedAuthority.permit(PHOTOS, "true", "false"));
         lab.write(server, t -> Lab.insert(t, PHOTOS, "f1/menu", "text", 0));

@@ -136,6 +136,22 @@ class FollowedSetsTest {
     }
 
     @Test
+    void a_credential_is_exchanged_again_if_its_lost_values_had_returned_during_the_exchange() {
+        share("lost");
+        connect(ALL_PHOTOS, 3_000);
+        int credentials = app.credentials;
+        app.repeatedCredentials = 1;
+
+        unshare("lost");
+        lab.run(120_000);
+
+        assertThat(app.credentials).isEqualTo(credentials + 2);
+        Permissions credential =
+                Lab.process(device).database().sync().access().login().grant().permissions();
+        assertThat(credential.mayWrite(PHOTOS, DocumentId.of(Value.of("lost")))).isFalse();
+    }
+
+    @Test
     void a_later_change_arrives_neither_before_a_gain_nor_before_a_loss() {
         create(0, 40, 1);
         IntStream.range(40, 80).forEach(i -> shops.put(server, id(i), "old"));

@@ -32,6 +32,11 @@ final class FollowingApp implements App {
 
     int credentials;
 
+    /** So many further exchanges bring the values of the last credential, as if they had returned for a moment. */
+    int repeatedCredentials;
+
+    private FilledSets issued;
+
     FollowingApp(Lab lab, SimulatedPeer server, SimulatedPeer device, String user, Membership membership) {
         this.lab = lab;
         this.server = server;
@@ -52,7 +57,9 @@ final class FollowingApp implements App {
         }
         credentials++;
         try (Published now = Lab.process(server).database().published()) {
-            FilledSets sets = membership.at(now);
+            FilledSets sets = repeatedCredentials > 0 ? issued : membership.at(now);
+            repeatedCredentials = Math.max(0, repeatedCredentials - 1);
+            issued = sets;
             return new SimulatedLoginService.IssuedLogin(
                     login.withPermissions(sets.permissions()),
                     /* hasSets= */ true,

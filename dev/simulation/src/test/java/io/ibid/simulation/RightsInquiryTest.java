@@ -2,9 +2,6 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.function.Function;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.context.SessionContext;
@@ -14,8 +11,11 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Dan's tablet reaches the server only through Bob's and Ann's. */
 class RightsInquiryTest {

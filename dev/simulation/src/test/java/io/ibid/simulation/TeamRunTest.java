@@ -69,24 +69,6 @@ class TeamRunTest {
     }
 
     @Test
-    @Tag("long")
-    void a_credential_is_exchanged_again_if_its_lost_values_had_returned_during_the_exchange() {
-        assertThat(countsOfIntactRuns(78, 78)).containsKey("exchanges");
-    }
-
-    @Test
-    @Tag("long")
-    void a_share_that_is_upserted_across_a_failover_stays_in_a_full_credential() {
-        assertThat(countsOfIntactRuns(7033, 7033)).containsKey("M8 older memberships");
-    }
-
-    @Test
-    @Tag("long")
-    void a_staged_change_that_the_next_user_of_its_device_delivers_counts_as_sent_by_that_user() {
-        assertThat(countsOfIntactRuns(7036, 7036)).containsKey("M2 changes");
-    }
-
-    @Test
     void a_version_that_follows_a_removal_is_caught() {
         assertThat(run(2, Ablation.SEND_WITH_STALE_SETS).violation()).hasMessageStartingWith("M1");
     }

@@ -1,6 +1,5 @@
 package io.ibid.simulation.oracle;
 
-import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Slot;
@@ -20,6 +19,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.disk.Destruction;
 import io.ibid.simulation.machine.FileDisk;
@@ -210,8 +210,15 @@ public final class ShopOracle {
 
     private static boolean isRefused(SimulatedPeer device, DocumentKey key) {
         try (Published state = published(device)) {
-            return Objects.requireNonNull(device.process()).database().sync().status().undelivered().list(state).stream()
-                    .anyMatch(work -> work.document().equals(key) && work.reason().equals(SetAsideReason.PERMISSION.label()));
+            return Objects.requireNonNull(device.process())
+                    .database()
+                    .sync()
+                    .status()
+                    .undelivered()
+                    .list(state)
+                    .stream()
+                    .anyMatch(work ->
+                            work.document().equals(key) && work.reason().equals(SetAsideReason.PERMISSION.label()));
         }
     }
 

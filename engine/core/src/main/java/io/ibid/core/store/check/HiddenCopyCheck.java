@@ -1,12 +1,12 @@
 package io.ibid.core.store.check;
 
-import io.ibid.core.store.hidden.MergeMarks;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.hidden.DeliveredEviction;
 import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.hidden.HiddenCopies.Size;
 import io.ibid.core.store.hidden.HiddenCopyMigration;
+import io.ibid.core.store.hidden.MergeMarks;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.References;

@@ -1,7 +1,5 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.store.hidden.Custody;
-import io.ibid.core.store.hidden.MergeMarks;
 import io.ibid.core.auth.HeldSets;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Rules;
@@ -10,8 +8,10 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.DocumentBounds;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.hidden.Custody;
 import io.ibid.core.store.hidden.DeliveryStatus;
 import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.MergeMarks;
 import io.ibid.core.store.hidden.Suspension;
 import io.ibid.core.store.hidden.WriteRightsHistory;
 import io.ibid.core.store.image.Absences;

@@ -1,8 +1,5 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.store.image.SidePut;
-import io.ibid.core.store.image.ChangeValue;
-import io.ibid.core.store.hidden.MergeMarks;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Author;
@@ -15,7 +12,10 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Edited;
 import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.MergeMarks;
+import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;

@@ -304,7 +304,8 @@ final class Retainer {
         if (user == presentUser()
                 && pending.base != null
                 && isStoredUndelivered(pending)
-                && (endsWithUnconfirmedArrival(pending) || custody.hasUnconfirmedChangesOfOthers(pending.base, confirmedUpTo))) {
+                && (endsWithUnconfirmedArrival(pending)
+                        || custody.hasUnconfirmedChangesOfOthers(pending.base, confirmedUpTo))) {
             return true;
         }
         Record copy = user < 0 ? null : stored.get(user, pending.key);

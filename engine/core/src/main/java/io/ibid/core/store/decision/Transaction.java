@@ -1,6 +1,5 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.store.hidden.MergeMarks;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
@@ -34,6 +33,7 @@ import io.ibid.core.store.change.Edited;
 import io.ibid.core.store.change.Issuer;
 import io.ibid.core.store.hidden.Keeper;
 import io.ibid.core.store.hidden.KeptEviction;
+import io.ibid.core.store.hidden.MergeMarks;
 import io.ibid.core.store.hidden.Suspension;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;

@@ -16,7 +16,8 @@ public final class MergeMarks {
     private MergeMarks() {}
 
     public static SidePut put(Image image, DocumentKey document, long commit) {
-        return new SidePut(key(image, document), new ByteWriter(10).varint(commit).toByteArray());
+        return new SidePut(
+                key(image, document), new ByteWriter(10).varint(commit).toByteArray());
     }
 
     /** Returns 0 if the document has no mark. */

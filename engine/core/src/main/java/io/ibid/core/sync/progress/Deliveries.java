@@ -498,7 +498,8 @@ public final class Deliveries implements DeliveryStatus {
         long commit = 0;
         for (Map.Entry<PeerKey, PeerAck> each : acks.entrySet()) {
             PeerAck ack = each.getValue();
-            SetAsideList.Entry listed = setAside.outgoing(each.getKey()).documents().get(key);
+            SetAsideList.Entry listed =
+                    setAside.outgoing(each.getKey()).documents().get(key);
             if (ack.isServer && listed != null && listed.reason() == SetAsideReason.PERMISSION) {
                 commit = Math.max(commit, ack.commit);
             }

@@ -1,16 +1,16 @@
 package io.ibid.core.sync.session;
 
-import io.ibid.core.sync.wire.HeldRights;
-import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.auth.Login;
 import io.ibid.core.env.Backoff;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.removal.SignerRights;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.wire.HeldRights;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Value;
@@ -85,7 +85,8 @@ public final class RightsInquiry {
         return new HeldRights(
                 host.config().peerKey(),
                 access.login().grant().userId(),
-                access.ownPermissions().members().hash(), nonce);
+                access.ownPermissions().members().hash(),
+                nonce);
     }
 
     /** Called every few seconds for each open session. */
@@ -209,7 +210,9 @@ public final class RightsInquiry {
     private boolean isSignedByAuthority(Message.RightsChanged changed) {
         byte[] message = signedBytes(ANSWER_DOMAIN, changed.held());
         return host.access().login().authorities().stream()
-                .anyMatch(authority -> host.env().signatures().isSigned(authority, message, changed.signature().bytes()));
+                .anyMatch(authority -> host.env()
+                        .signatures()
+                        .isSigned(authority, message, changed.signature().bytes()));
     }
 
     /** A session flushes its messages only at the end of its own events. */

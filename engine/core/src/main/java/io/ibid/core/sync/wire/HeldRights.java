@@ -1,9 +1,9 @@
 package io.ibid.core.sync.wire;
 
-import io.ibid.core.value.MerkleSet;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.MerkleSet;
 
 /**
  * The hash of the sets that a device holds for a user, as a question and its answer name them. Immutable.

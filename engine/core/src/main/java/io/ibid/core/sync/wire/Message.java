@@ -2,7 +2,6 @@ package io.ibid.core.sync.wire;
 
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainDocument;
