@@ -9,10 +9,12 @@ import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.change.PartCodec;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.HiddenCopyMigration;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
@@ -21,12 +23,18 @@ import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.failover.FailoverContext;
+import io.ibid.simulation.failover.SimulatedLog;
+import io.ibid.simulation.failover.SimulatedServer;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.PowerCutStorage.Fault;
 import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.network.SimulatedNetwork;
+import io.ibid.simulation.network.VirtualTime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -142,8 +150,43 @@ class StoredHiddenCopiesTest {
         assertEverythingArrives();
     }
 
+    @Test
+    void followers_get_the_conversion_from_their_leader() throws IOException {
+        till.open();
+        till.die(/* isPowerCut= */ false);
+        VirtualTime time = new VirtualTime();
+        SplittableRandom random = new SplittableRandom(1);
+        FailoverContext cluster = new FailoverContext(
+                time,
+                random,
+                new SimulatedLog(time, random),
+                new SimulatedNetwork(time, random, 1, 1),
+                Long.MAX_VALUE,
+                (who, what, with) -> {},
+                leader -> {});
+        SimulatedServer leader = new SimulatedServer(cluster, "leader");
+        SimulatedServer follower = new SimulatedServer(cluster, "follower");
+        for (SimulatedServer replica : List.of(leader, follower)) {
+            copy(key -> true, replica.disk());
+            replica.start();
+        }
+
+        leader.lead();
+        time.runUntil(10_000_000);
+
+        assertThat(deliveredSize(follower.disk())).isEqualTo(deliveredSize());
+        try (Snapshot snapshot = follower.disk().snapshot()) {
+            assertThat(HiddenCopyMigration.hasFormerRows(snapshot)).isFalse();
+            assertThat(Check.run(snapshot)).isEmpty();
+        }
+    }
+
     private HiddenCopies.Size deliveredSize() {
-        try (Published stored = Store.peek(till.disk())) {
+        return deliveredSize(till.disk());
+    }
+
+    private static HiddenCopies.Size deliveredSize(Storage disk) {
+        try (Published stored = Store.peek(disk)) {
             return stored.retained().deliveredSize();
         }
     }

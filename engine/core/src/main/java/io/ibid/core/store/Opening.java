@@ -63,7 +63,10 @@ record Opening(Names names, Image image, long lease, boolean hasNewMarker) {
         return migrate(storage, writesMarker);
     }
 
-    /** Reads the store after converting its hidden copies. If the disk is full, the next opening converts the rest. */
+    /**
+     * Reads the store after converting its hidden copies. If the disk is full, the next opening converts the rest. A replica
+     * that is opened outside its cluster leaves that to the leader.
+     */
     private static Opening migrate(Storage storage, boolean hasNewMarker) {
         while (true) {
             Opening opened = read(storage, hasNewMarker);
@@ -82,7 +85,7 @@ record Opening(Names names, Image image, long lease, boolean hasNewMarker) {
                 storage.write(page);
                 storage.sync();
             } catch (IbidException e) {
-                if (e.code() != ErrorCode.STORE_BACKEND) {
+                if (e.code() != ErrorCode.STORE_BACKEND && e.code() != ErrorCode.CLUSTER_UNAVAILABLE) {
                     throw e;
                 }
                 LOG.warn(
