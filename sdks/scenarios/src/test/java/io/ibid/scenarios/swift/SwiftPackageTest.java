@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class SwiftPackageTest {
     private static final GuidePage GUIDE = GuidePage.of("swift");
     private static final GuidePage VALUES = new GuidePage(Checkout.ROOT.resolve("docs/reference/values.md"));
-    private static final GuidePage PHONES = new GuidePage(Checkout.ROOT.resolve("docs/internals/phones.md"));
+    private static final GuidePage PHONES = new GuidePage(Checkout.ROOT.resolve("hosts/native/phones.md"));
 
     /** Swift buffers its output unless that goes to a terminal. */
     private static final String AS_TERMINAL = "exec stdbuf -oL ";
