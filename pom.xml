@@ -389,7 +389,7 @@
       <id>checked</id>
       <activation><property><name>!fast</name></property></activation>
       <!-- They bring a formatter and Spring, which ./ibid shall not have to fetch when it builds itself. -->
-      <modules><module>.mvn/format</module><module>sdks/kotlin</module><module>sdks/android</module><module>sdks/junit</module><module>sdks/spring</module><module>hosts/wasm</module><module>hosts/native</module><module>sdks/scenarios</module><module>examples</module><module>examples/android-tests</module><module>dev/distribution</module><module>dev/acceptance</module><module>dev/suite</module></modules>
+      <modules><module>.mvn/javac</module><module>.mvn/format</module><module>sdks/kotlin</module><module>sdks/android</module><module>sdks/junit</module><module>sdks/spring</module><module>hosts/wasm</module><module>hosts/native</module><module>sdks/scenarios</module><module>examples</module><module>examples/android-tests</module><module>dev/distribution</module><module>dev/acceptance</module><module>dev/suite</module></modules>
       <build>
         <plugins>
           <plugin>
@@ -424,6 +424,22 @@
                 </configuration>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Keeps Error Prone loaded from one module to the next. -->
+      <id>warm-javac</id>
+      <activation><property><name>!fast</name></property><file><exists>${basedir}/src</exists></file></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration><compilerId>warm-javac</compilerId></configuration>
+            <dependencies>
+              <dependency><groupId>io.ibid</groupId><artifactId>ibid-javac</artifactId><version>${project.version}</version></dependency>
+            </dependencies>
           </plugin>
         </plugins>
       </build>

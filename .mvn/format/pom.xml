@@ -22,7 +22,7 @@
         <configuration>
           <baseDir>${maven.multiModuleProjectDirectory}</baseDir>
           <java>
-            <includes><include>cli/src/**/*.java</include><include>*/*/src/**/*.java</include><include>examples/**/*.java</include><include>hosts/native/image/**/*.java</include><include>sdks/js/react-native/**/*.java</include></includes>
+            <includes><include>.mvn/**/*.java</include><include>cli/src/**/*.java</include><include>*/*/src/**/*.java</include><include>examples/**/*.java</include><include>hosts/native/image/**/*.java</include><include>sdks/js/react-native/**/*.java</include></includes>
             <palantirJavaFormat><version>${palantir}</version></palantirJavaFormat>
           </java>
           <kotlin>

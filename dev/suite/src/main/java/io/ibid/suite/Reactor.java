@@ -13,7 +13,7 @@ import java.util.Set;
 final class Reactor {
     /** The files that configure every module. */
     static final List<FileSet> CONFIGURATION =
-            List.of(FileSet.of("pom.xml"), FileSet.of("LICENSE"), new FileSet(".mvn/", "[^/]*"));
+            List.of(FileSet.of("pom.xml"), FileSet.of("LICENSE"), new FileSet(".mvn/", "[^/]*|javac/.*"));
 
     /** The folder of the module that only runs the formatter. */
     static final String FORMATTER = ".mvn/format";
@@ -34,7 +34,7 @@ final class Reactor {
     private void addModules(Path root, XmlElement owner) throws IOException {
         for (XmlElement folder :
                 owner.child("modules").map(list -> list.descendants("module")).orElse(List.of())) {
-            if (!folder.text().equals(FORMATTER)) {
+            if (!folder.text().startsWith(".mvn/")) { // those modules are tools of the build
                 MavenModule module = MavenModule.read(root, folder.text());
                 byArtifact.put(module.artifact(), module);
             }

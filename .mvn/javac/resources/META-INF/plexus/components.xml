@@ -1,0 +1,9 @@
+<component-set>
+  <components>
+    <component>
+      <role>org.codehaus.plexus.compiler.Compiler</role>
+      <role-hint>warm-javac</role-hint>
+      <implementation>io.ibid.javac.WarmJavac</implementation>
+    </component>
+  </components>
+</component-set>
