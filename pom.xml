@@ -199,7 +199,7 @@
         <!-- Only annotations, which the driver does not need at run time. -->
         <exclusions><exclusion><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId></exclusion></exclusions>
       </dependency>
-      <dependency><groupId>org.apache.tika</groupId><artifactId>tika-encoding-detector-mojibuster</artifactId><version>${tika}</version></dependency>
+      <dependency><groupId>org.apache.tika</groupId><artifactId>tika-encoding-detector-icu4j</artifactId><version>${tika}</version></dependency>
       <dependency><groupId>org.apache.tika</groupId><artifactId>tika-ml-junkdetect</artifactId><version>${tika}</version></dependency>
       <dependency>
         <groupId>org.apache.tika</groupId><artifactId>tika-core</artifactId><version>${tika}</version>

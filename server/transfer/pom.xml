@@ -21,7 +21,7 @@
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-server</artifactId></dependency>
     <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>
     <dependency><groupId>org.apache.tika</groupId><artifactId>tika-core</artifactId></dependency>
-    <dependency><groupId>org.apache.tika</groupId><artifactId>tika-encoding-detector-mojibuster</artifactId></dependency>
+    <dependency><groupId>org.apache.tika</groupId><artifactId>tika-encoding-detector-icu4j</artifactId></dependency>
     <dependency><groupId>org.apache.tika</groupId><artifactId>tika-ml-junkdetect</artifactId></dependency>
     <!-- The query parameters of the routes are the options of the commands. -->
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

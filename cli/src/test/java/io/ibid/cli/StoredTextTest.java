@@ -71,10 +71,17 @@ class StoredTextTest {
     }
 
     @Test
-    void a_script_that_is_not_utf_8_is_refused() {
-        assertThatThrownBy(() ->
-                        shell("\nINSERT INTO c DOCUMENTS ({'_id': 'café'});".getBytes(StandardCharsets.ISO_8859_1)))
-                .hasMessageContaining("line 2: the text is not valid UTF-8");
+    void a_script_in_windows_1252_runs_with_a_warning() {
+        assertThat(shell("SELECT UPPER('café') AS n;".getBytes(StandardCharsets.ISO_8859_1)))
+                .isZero();
+        assertThat(output.toString()).contains("read as windows-1252, which gives \"café\"", "CAFÉ");
+    }
+
+    @Test
+    void a_damaged_script_is_refused() {
+        byte[] script = "\uFEFF\nINSERT INTO c DOCUMENTS ({'_id': 'caf?'});".getBytes(StandardCharsets.UTF_8);
+        script[script.length - "?'});".length()] = (byte) 0xe9;
+        assertThatThrownBy(() -> shell(script)).hasMessageContaining("line 2: the text is not valid UTF-8");
         assertThat(output.toString()).isEmpty();
     }
 }

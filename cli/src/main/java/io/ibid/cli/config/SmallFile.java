@@ -50,7 +50,7 @@ public final class SmallFile {
     /** Reads YAML or a schema as an editor has saved it, also with the no-break spaces of text from a web page. */
     static String readEdited(Path file) throws IOException {
         byte[] bytes = bytes(file);
-        Charset encoding = TextEncoding.of(bytes, /* isWhole= */ true);
+        Charset encoding = TextEncoding.of(bytes);
         String text = encoding.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
         // The warning shows no word of the file, since that may be a secret.
         TextEncoding.warning(file.toString(), encoding, "")

@@ -151,7 +151,7 @@ public final class LintCommand implements Callable<Integer> {
     private static String read(Path file) {
         try {
             byte[] bytes = Files.readAllBytes(file);
-            return new String(bytes, TextEncoding.of(bytes, /* isWhole= */ true)).replaceFirst("^\uFEFF", "");
+            return new String(bytes, TextEncoding.of(bytes)).replaceFirst("^\uFEFF", "");
         } catch (IOException unreadable) {
             throw CommandFailure.failure("cannot read " + file + ": " + FileErrors.reason(unreadable));
         }

@@ -9,6 +9,7 @@ import io.ibid.transfer.message.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.io.Reader;
 import org.jline.terminal.Terminal;
 
 /** Starts the shell, at a terminal or on streams. */
@@ -39,6 +40,8 @@ public final class Shell {
     public static int script(
             InputStream in, PrintWriter out, PrintWriter err, StatementClient client, OutputFormat format) {
         StreamScreen screen = new StreamScreen(out, err, Console.columns());
-        return new Script(DamageCheck.ofUnicode(in, "the input"), new Session(client, screen, format)).run();
+        Reader text =
+                DamageCheck.ofStream(in, "the input", guess -> Console.warning(err, guess + "; save it as UTF-8"));
+        return new Script(text, new Session(client, screen, format)).run();
     }
 }

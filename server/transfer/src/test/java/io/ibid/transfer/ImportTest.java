@@ -136,7 +136,7 @@ class ImportTest {
     @ParameterizedTest
     @CsvSource(delimiter = '¦', textBlock = """
             x-MacRoman   ¦ René,Genève
-            x-MacRoman   ¦ Chloë,Paris
+            x-MacRoman   ¦ Chloë,Orléans
             windows-1252 ¦ René,Genève
             windows-1252 ¦ Chloë,Paris
             windows-1252 ¦ Müller,Köln
@@ -161,23 +161,25 @@ class ImportTest {
 
     @Test
     void invalid_bytes_are_replaced_only_on_request() throws IOException {
-        byte[] bytes = "_id\nCafé\nTe?\n".getBytes(StandardCharsets.UTF_8);
+        String greeting = "Καλημέρα κόσμε";
+        byte[] bytes = ("_id\n" + greeting + "\nTe?\n").getBytes(StandardCharsets.UTF_8);
         bytes[bytes.length - 2] = (byte) 0x81;
         Path file = db.write("f.csv", bytes);
         assertRefused(file, ImportOptions.into(collection), "line 3: the text is not valid UTF-8");
         assertRefused(file, chosen("--encoding=windows-1252"), "--replace-invalid");
 
         db.importFile(file, chosen("--replace-invalid"));
-        assertThat(stored()).isEqualTo("{'_id':'Café'} {'_id':'Te\uFFFD'}");
+        assertThat(stored()).isEqualTo("{'_id':'Te\uFFFD'} {'_id':'" + greeting + "'}");
         assertWarning("f.csv, line 3: the text is not valid UTF-8, and is imported with U+FFFD");
     }
 
     @Test
-    void mostly_damaged_utf8_is_not_taken_for_another_encoding() throws IOException {
+    void the_warning_shows_that_two_encodings_are_mixed() throws IOException {
         byte[] bytes = "_id\nCafé\nT??\n".getBytes(StandardCharsets.UTF_8);
         bytes[bytes.length - 3] = bytes[bytes.length - 2] = (byte) 0xe9;
 
-        assertRefused(db.write("f.csv", bytes), ImportOptions.into(collection), "line 3: the text is not valid UTF-8");
+        db.importFile(db.write("f.csv", bytes), ImportOptions.into(collection));
+        assertWarning("is read as windows-1252, which gives 'CafÃ");
     }
 
     @ParameterizedTest
@@ -193,10 +195,9 @@ class ImportTest {
     }
 
     @Test
-    void an_encoding_that_cannot_be_told_is_asked_for() throws IOException {
+    void a_named_encoding_replaces_the_guess() throws IOException {
         Charset cyrillic = Charset.forName("windows-1251");
         Path file = db.write("f.csv", "_id\nчай\n".getBytes(cyrillic));
-        assertRefused(file, ImportOptions.into(collection), "f.csv, line 2: the text is not valid UTF-8");
         db.importFile(
                 file,
                 new ImportOptions(

@@ -1,15 +1,20 @@
 package io.ibid.transfer.file;
 
+import static io.ibid.transfer.file.TransferThreshold.IMPORT_SAMPLE_BYTES;
+
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.FileErrors;
+import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.PushbackInputStream;
 import java.io.Reader;
+import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
+import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** Passes on the text of the JDK's decoder without its byte order mark, and reports the line of each byte that is invalid. */
@@ -40,17 +45,18 @@ public final class DamageCheck extends Reader {
         this.damagedLines = damagedLines;
     }
 
-    /** Returns a reader for a stream of Unicode, which cannot be sampled, since its writer may wait for a response. */
-    public static Reader ofUnicode(InputStream in, String name) {
+    /** Returns a reader for a stream. Its sample is only what has arrived, since the writer may wait for a response. */
+    public static Reader ofStream(InputStream in, String name, Consumer<String> warnings) {
         try {
-            PushbackInputStream peeking = new PushbackInputStream(in, 4);
-            byte[] start = peeking.readNBytes(4);
-            peeking.unread(start);
-            Charset encoding = TextEncoding.ofUnicode(start);
-            return new DamageCheck(peeking, encoding, name, line -> {
-                throw CommandFailure.failure(
-                        name + ", line " + line + ": the text is not valid " + encoding + "; save it as UTF-8");
-            });
+            byte[] start = new byte[IMPORT_SAMPLE_BYTES.intValue()];
+            byte[] sample = Arrays.copyOf(start, Math.max(0, in.read(start)));
+            Charset encoding = TextEncoding.of(sample);
+            TextEncoding.warning(name, encoding, new String(sample, encoding)).ifPresent(warnings);
+            return new DamageCheck(
+                    new SequenceInputStream(new ByteArrayInputStream(sample), in), encoding, name, line -> {
+                        throw CommandFailure.failure(
+                                name + ", line " + line + ": the text is not valid " + encoding + "; save it as UTF-8");
+                    });
         } catch (IOException unreadable) {
             throw unreadable(name, unreadable);
         }

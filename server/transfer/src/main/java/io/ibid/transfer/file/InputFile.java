@@ -74,11 +74,11 @@ public final class InputFile implements AutoCloseable {
         this.options = options;
         this.warnings = warnings;
         Charset given = options.encoding();
-        this.encoding = given == null ? TextEncoding.of(start, isSampleWhole) : given;
+        this.encoding = given == null ? TextEncoding.of(start) : given;
         this.sample = new String(start, encoding).replaceFirst("^\uFEFF", "");
         if (given == null) {
             TextEncoding.warning(name.toString(), encoding, sample)
-                    .ifPresent(guess -> warnings.add(guess + "; --encoding names another encoding"));
+                    .ifPresent(guess -> warnings.add(guess + "; if that is wrong, give --encoding, such as macintosh"));
         }
     }
 
@@ -168,7 +168,8 @@ public final class InputFile implements AutoCloseable {
         if (!options.replacesInvalid()) {
             throw failure(
                     line,
-                    problem + "; if the file has another encoding, name it, such as --encoding Shift_JIS;"
+                    problem
+                            + "; if the file has another encoding, name it, such as --encoding windows-1252 or macintosh;"
                             + " if it is damaged, --replace-invalid imports the rest");
         }
         if (line > lastDamagedLine) { // the file is read several times
