@@ -3,6 +3,7 @@ package io.ibid.serialization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Locale;
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
@@ -359,6 +360,24 @@ class Jackson3AnnotationsTest {
         assertThat(PlainValues.valueOf(new Stamped("a", Instant.EPOCH, 1)))
                 .isEqualTo(PlainValues.valueOf(
                         Map.of("_id", "a", "sent_at", "1970-01-01T00:00:00.000Z", "first_byte", new byte[] {1})));
+    }
+
+    @Snake
+    record Wrapper(Object theValue) {}
+
+    static final class Link {
+        public String get_id() {
+            return "a";
+        }
+
+        public Locale getURL() {
+            return Locale.GERMANY;
+        }
+    }
+
+    @Test
+    void a_class_inside_an_annotated_one_keeps_the_form_of_jackson_2() {
+        assertThat(PlainValues.valueOf(new Wrapper(new Link()))).isEqualTo(json("{'the_value':{'_id':'a','url':'de_DE'}}"));
     }
 
     @Test

@@ -18,18 +18,17 @@ import org.apache.tika.parser.ParseContext;
 
 /** Configures Tika, which detects the encoding of a user's file. */
 public final class TextEncoding {
-    private static final String UNICODE = "UTF-.*";
-
     private static final Pattern ACCENTED_WORD = Pattern.compile("\\w{0,20}[^\\x00-\\x7F]\\p{L}{0,20}");
 
     private TextEncoding() {}
 
     /** Returns the encoding of a file that begins with these bytes. */
     public static Charset of(byte[] sample) throws IOException {
-        // ICU's confidence that ASCII is UTF-8 is 0.15. The other minimums exclude chance matches of Western text.
+        // The minimum confidences exclude chance matches. ICU reads 30 bytes for UTF-16, and takes ASCII for UTF-8.
         EncodingDetector tika = new CompositeEncodingDetector(List.of(
                 new BOMDetector(),
-                icu(UNICODE, 0.15f, sample.length),
+                icu("UTF-(16|32)..", 0.5f, Math.min(sample.length, 32)),
+ icu("UTF-8", 0, sample.length),
                 icu("Shift_JIS|GB18030|EUC-..", 0.5f, sample.length),
                 icu("ISO-8859-[78]|windows-125[1356]", 0.2f, sample.length),
                 western()));
@@ -65,7 +64,7 @@ public final class TextEncoding {
 
     /** Returns the warning about a file whose encoding is a guess. It shows a word by which the user can check that. */
     public static Optional<String> warning(String file, Charset encoding, String text) {
-        if (encoding.name().matches(UNICODE)) {
+        if (encoding.name().startsWith("UTF-")) {
             return Optional.empty();
         }
         Matcher word = ACCENTED_WORD.matcher(text);

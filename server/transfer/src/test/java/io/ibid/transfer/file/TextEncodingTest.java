@@ -38,6 +38,12 @@ class TextEncodingTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"", "1", "id,name\n1,Tea\0\n", "id,name\n1,Milk\0\n"})
+    void ascii_is_utf_8_also_with_a_zero_byte(String text) throws IOException {
+        assertThat(TextEncoding.of(text.getBytes(UTF_8))).isEqualTo(UTF_8);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "windows-1252"})
     void the_first_accent_may_come_late(Charset encoding) throws IOException {
         assertReadsBack("1,Tea and milk\n".repeat(3_000) + "2,Café\n", encoding);
