@@ -60,7 +60,7 @@ public final class SmallFile {
                 .replaceAll(found -> found.group(1) == null ? " " : "$1");
     }
 
-    private static byte[] bytes(Path file) throws IOException {
+    public static byte[] bytes(Path file) throws IOException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(CONFIG_FILE_BYTES.intValue() + 1);

@@ -1,5 +1,6 @@
 package io.ibid.cli.options;
 
+import io.ibid.cli.config.SmallFile;
 import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
@@ -27,7 +28,7 @@ public final class PermissionsFile {
                 throw CommandFailure.failure(subject + " is too large; permissions may take "
                         + TransportThreshold.PERMISSIONS_BYTES.value() + " bytes");
             }
-            if (Json.parse(json) instanceof Value.Struct rules) {
+            if (Json.parse(SmallFile.decode(json)) instanceof Value.Struct rules) {
                 return rules;
             }
             throw CommandFailure.failure(subject + " must hold a JSON object with \"read\" and \"write\"");

@@ -1,7 +1,6 @@
 package io.ibid.cli.service;
 
-import static io.ibid.server.threshold.OperationsThreshold.CONFIG_FILE_BYTES;
-
+import io.ibid.cli.config.SmallFile;
 import io.ibid.cli.options.Address;
 import io.ibid.cli.options.KafkaConfigFile;
 import io.ibid.cli.options.S3Options;
@@ -17,8 +16,6 @@ import io.ibid.server.ServerOptions;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.FileErrors;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -140,22 +137,12 @@ final class ClusterOptions {
             throw CommandFailure.usage("--kafka needs --cluster-key FILE" + KEY_HINT);
         }
         try {
-            return ClusterKey.of(read(keyFile));
+            return ClusterKey.of(SmallFile.bytes(keyFile));
         } catch (IOException e) {
             throw CommandFailure.usage(
                     "--cluster-key " + keyFile + " cannot be read: " + FileErrors.reason(e) + KEY_HINT);
         } catch (IbidException e) {
             throw CommandFailure.usage("--cluster-key " + keyFile + ": " + e.getMessage() + KEY_HINT);
-        }
-    }
-
-    private static byte[] read(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(CONFIG_FILE_BYTES.intValue() + 1);
-            if (CONFIG_FILE_BYTES.isExceededBy(bytes.length)) {
-                throw new IOException("it is larger than " + CONFIG_FILE_BYTES.value() + " bytes");
-            }
-            return bytes;
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.ibid.cli.service;
 
 import io.ibid.cli.config.Secret;
+import io.ibid.cli.config.SmallFile;
 import io.ibid.cli.options.Address;
 import io.ibid.cli.options.DataFolder;
 import io.ibid.cli.options.EncryptionOption;
@@ -13,7 +14,6 @@ import io.ibid.server.ServerOptions;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.FileErrors;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -94,7 +94,7 @@ final class ServingOptions {
             return options;
         }
         try {
-            return options.sharing(SharedKey.parse(Files.readString(file)));
+            return options.sharing(SharedKey.parse(SmallFile.read(file)));
         } catch (IOException e) {
             throw CommandFailure.usage(
                     "--shared-key " + file + " cannot be read: " + FileErrors.reason(e) + KEYGEN_HINT);

@@ -3,7 +3,6 @@ package io.ibid.serialization;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Locale;
 import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonFormat;
@@ -22,6 +21,7 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -377,7 +377,8 @@ class Jackson3AnnotationsTest {
 
     @Test
     void a_class_inside_an_annotated_one_keeps_the_form_of_jackson_2() {
-        assertThat(PlainValues.valueOf(new Wrapper(new Link()))).isEqualTo(json("{'the_value':{'_id':'a','url':'de_DE'}}"));
+        assertThat(PlainValues.valueOf(new Wrapper(new Link())))
+                .isEqualTo(json("{'the_value':{'_id':'a','url':'de_DE'}}"));
     }
 
     @Test

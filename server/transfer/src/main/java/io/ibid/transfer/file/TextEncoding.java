@@ -28,7 +28,7 @@ public final class TextEncoding {
         EncodingDetector tika = new CompositeEncodingDetector(List.of(
                 new BOMDetector(),
                 icu("UTF-(16|32)..", 0.5f, Math.min(sample.length, 32)),
- icu("UTF-8", 0, sample.length),
+                icu("UTF-8", 0, sample.length),
                 icu("Shift_JIS|GB18030|EUC-..", 0.5f, sample.length),
                 icu("ISO-8859-[78]|windows-125[1356]", 0.2f, sample.length),
                 western()));
