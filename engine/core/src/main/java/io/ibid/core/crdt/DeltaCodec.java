@@ -124,21 +124,9 @@ public final class DeltaCodec {
         boolean complete = (flags & COMPLETE) != 0;
         VersionVector vv = VersionVector.read(in);
         DotCodec dots = DotCodec.within(vv);
-        VersionVector reap = readVector(in, dots);
-        VersionVector floor = complete ? VersionVector.EMPTY : readVector(in, dots);
+        VersionVector reap = dots.readVector(in);
+        VersionVector floor = complete ? VersionVector.EMPTY : dots.readVector(in);
         return new Delta(vv, reap, readEpochs(in, dots), NO_SLOTS, complete, floor, null);
-    }
-
-    private static VersionVector readVector(ByteReader in, DotCodec dots) {
-        int size = in.count(2);
-        Actor[] actors = new Actor[size];
-        long[] hlcs = new long[size];
-        for (int i = 0; i < size; i++) {
-            Dot dot = dots.read(in);
-            actors[i] = dot.actor();
-            hlcs[i] = dot.hlc();
-        }
-        return VersionVector.ofSorted(actors, hlcs);
     }
 
     private static SortedMap<Path, Dot> readEpochs(ByteReader in, DotCodec dots) {

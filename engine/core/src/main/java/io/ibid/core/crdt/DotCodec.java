@@ -30,6 +30,19 @@ public interface DotCodec {
 
     Dot read(ByteReader in);
 
+    /** Reads a count, and as many dots in the order of their actors. */
+    default VersionVector readVector(ByteReader in) {
+        int size = in.count(2);
+        Actor[] actors = new Actor[size];
+        long[] hlcs = new long[size];
+        for (int i = 0; i < size; i++) {
+            Dot dot = read(in);
+            actors[i] = dot.actor();
+            hlcs[i] = dot.hlc();
+        }
+        return VersionVector.ofSorted(actors, hlcs);
+    }
+
     /**
      * Returns a codec that writes a dot as a position in the document's vector and a distance to that entry's time.
      * That takes three bytes, against 25 in the plain form. A decoded dot is {@link Dot#ZERO} or covered by the vector;

@@ -70,16 +70,6 @@ final class DroppedEvents {
 
     /** An unconfirmed push may have applied the event, and the push looks for duplicates only among merges. */
     private static ConnectorEvent checkedByLedger(ConnectorEvent event) {
-        return event.origin() == ConnectorEvent.Origin.STORE && !event.isLosingInsert()
-                ? new ConnectorEvent(
-                                event.commit(),
-                                event.key(),
-                                event.before(),
-                                event.after(),
-                                event.isHusk(),
-                                ConnectorEvent.Origin.MERGE,
-                                event.writes())
-                        .withAttribution(event.attribution())
-                : event;
+        return event.origin() == ConnectorEvent.Origin.STORE && !event.isLosingInsert() ? event.asMerge() : event;
     }
 }

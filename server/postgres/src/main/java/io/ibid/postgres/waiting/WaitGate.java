@@ -190,17 +190,7 @@ public final class WaitGate {
         boolean mayRepeat = event.origin() == ConnectorEvent.Origin.STORE
                 && event.commit() != ConnectorEvents.COPY_COMMIT
                 && !write.generation().equals(from.generation());
-        return mayRepeat
-                ? new ConnectorEvent(
-                                event.commit(),
-                                event.key(),
-                                event.before(),
-                                event.after(),
-                                event.isHusk(),
-                                ConnectorEvent.Origin.MERGE,
-                                event.writes())
-                        .withAttribution(event.attribution())
-                : event;
+        return mayRepeat ? event.asMerge() : event;
     }
 
     private void decide(

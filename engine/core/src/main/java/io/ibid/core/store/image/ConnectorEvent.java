@@ -159,6 +159,12 @@ public record ConnectorEvent(
                 .toList();
     }
 
+    /** Returns the same change by the same author as a merge, whose writes PostgreSQL may have had. */
+    public ConnectorEvent asMerge() {
+        return new ConnectorEvent(commit, key, before, after, isHusk, Origin.MERGE, writes)
+                .withAttribution(attribution);
+    }
+
     /** Earlier events have the husk's other fields. Returns null if no field is written, as by a second deletion. */
     private static @Nullable ConnectorEvent ofGrownHusk(
             long commit, DocumentKey key, Value.Struct husk, List<FieldWrite> writes) {

@@ -158,7 +158,7 @@ final class TailReader {
     private void removals(DotCodec dots) {
         if (RecordFlags.has(flags, TailWriter.REAP)) {
             reapCommit = absolute(in.varint());
-            reap = reap(dots);
+            reap = dots.readVector(in);
         }
         if (RecordFlags.has(flags, TailWriter.EPOCHS)) {
             epochs = new TreeMap<>();
@@ -166,18 +166,6 @@ final class TailReader {
                 epochs.put(CellCodec.readPath(in), dots.read(in));
             }
         }
-    }
-
-    private VersionVector reap(DotCodec dots) {
-        int size = in.count(2);
-        Actor[] actors = new Actor[size];
-        long[] hlcs = new long[size];
-        for (int i = 0; i < size; i++) {
-            Dot dot = dots.read(in);
-            actors[i] = dot.actor();
-            hlcs[i] = dot.hlc();
-        }
-        return VersionVector.ofSorted(actors, hlcs);
     }
 
     Arrivals events() {
