@@ -5,6 +5,7 @@ import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
+import io.ibid.core.crdt.UserMark;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.hidden.DeliveryStatus;
 import io.ibid.core.store.image.ChangeEntry;
@@ -62,6 +63,22 @@ public final class OwnChanges {
         // Until a restored store's inherited commits are delivered, any event may be from one of its former actors.
         long commit = Math.max(newestOwnCommit(record, entry), inheritedUpTo());
         return commit > 0 && !delivery.isSettled(record, commit);
+    }
+
+    /**
+     * Whether a neighbour has sent back what only earlier users have written here. The events then have a commit of the
+     * present user, but are none of that user's work: their author's copy delivers them, unless a server has them already.
+     */
+    private boolean hasReturnedAfterItsAuthor(Record record, ChangeValue entry, VersionVector own) {
+        long since = entry.isReceived() && entry.ownCommit() == 0 ? LoginTable.presentSince(image) : 0;
+        LoginTable.User user = since > 0 && record.commit() > since ? LoginTable.present(image) : null;
+        if (user == null
+                || !delivery.endsAtServer(record.key().collection())
+                || state.retained().get(record.key()) != null) {
+            return false;
+        }
+        UserMark mark = UserMark.of(user.id());
+        return IntStream.range(0, own.size()).noneMatch(i -> mark.isOn(own.hlc(i)));
     }
 
     /**
@@ -140,7 +157,8 @@ public final class OwnChanges {
      * such event.
      */
     private long newestOwnCommit(Record record, ChangeValue entry) {
-        if (ownEntries(record).isEmpty()) {
+        VersionVector own = ownEntries(record);
+        if (own.isEmpty() || hasReturnedAfterItsAuthor(record, entry, own)) {
             return 0;
         }
         return entry.ownCommit() > 0 ? entry.ownCommit() : newestLiveOwnCommit(record);

@@ -126,7 +126,18 @@ public final class OwnValues {
         Document joined = new Document();
         join(image.record(key), joined, events);
         join(retained.get(key), joined, events);
+        retained.ofOtherUsers(key).forEach(copy -> removeEarlierEvents(copy.record(), events));
         return joined.onlyEvents(events::containsKey);
+    }
+
+    /** Removes the events that another user had written before a neighbour sent them back to the present one. */
+    private void removeEarlierEvents(Record ofOtherUser, Map<Dot, Long> events) {
+        Arrivals arrivals = ofOtherUser.document().arrivals();
+        for (int i = 0; i < arrivals.size(); i++) {
+            if (!isOfUser(arrivals.commit(i)) && arrivals.commit(i) < events.getOrDefault(arrivals.dot(i), 0L)) {
+                events.remove(arrivals.dot(i));
+            }
+        }
     }
 
     /** Merges a version into the joined document, and collects its events that are the user's. */
