@@ -81,6 +81,21 @@ class CompletionTest extends SessionFixture {
     }
 
     @Test
+    void a_device_that_starts_offline_knows_which_subscriptions_were_complete() {
+        String notes = "SELECT * FROM `notes`";
+        device.die(false);
+
+        lab.start(device, List.of(), ORDERS, notes);
+        lab.run(100);
+
+        assertThat(isComplete()).isFalse();
+        assertThat(Lab.row(device, "sync_subscriptions", ORDERS).get("was_complete"))
+                .isEqualTo(Value.TRUE);
+        assertThat(Lab.row(device, "sync_subscriptions", notes).get("was_complete"))
+                .isEqualTo(Value.FALSE);
+    }
+
+    @Test
     void commits_of_other_collections_do_not_delay_completion() {
         device.die(false);
         lab.write(server, t -> Lab.insert(t, "notes", "n", "text", "x"));

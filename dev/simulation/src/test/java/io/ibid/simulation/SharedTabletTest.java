@@ -10,8 +10,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.Undelivered;
+import io.ibid.core.store.read.OwnValues;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.VersionSignature;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
@@ -158,6 +162,76 @@ class SharedTabletTest {
         crew.connect(tablet, crew.tablet("cat", server));
         assertThat(total(server, "ann/1")).isEqualTo("300");
         crew.assertQuiet();
+    }
+
+    /** Ann sells and leaves, and a neighbour sends her order back to the next user. */
+    private SimulatedPeer tabletWithAnnsReturnedOrder(String nextUser) {
+        SimulatedPeer tablet = crew.tablet("ann");
+        SimulatedPeer neighbour = crew.tablet("cat");
+        crew.connect(tablet, neighbour);
+        crew.sell(tablet, "ann/1", 300);
+        logIn(tablet, crew.grant(nextUser));
+        lab.run(10_000);
+        assertThat(total(tablet, "ann/1")).isEqualTo("300");
+        neighbour.die(true);
+        return tablet;
+    }
+
+    private static List<Undelivered> work(SimulatedPeer tablet) {
+        return database(tablet).sync().status().undeliveredWork();
+    }
+
+    @Test
+    void a_returned_order_is_no_work_of_the_next_user() {
+        SimulatedPeer tablet = tabletWithAnnsReturnedOrder("bob");
+        assertThat(work(tablet)).extracting(Undelivered::userId).containsExactly("ann");
+        assertDelivers(tablet, "ann/1", "300");
+    }
+
+    @Test
+    void a_returned_order_leaves_no_work_after_its_author_has_delivered_it() {
+        SimulatedPeer tablet = tabletWithAnnsReturnedOrder("bob");
+        logIn(tablet, crew.grant("ann"));
+        assertDelivers(tablet, "ann/1", "300");
+        assertThat(work(tablet)).isEmpty();
+    }
+
+    @Test
+    void an_edit_of_a_returned_order_lists_only_the_editors_values() {
+        SimulatedPeer tablet = tabletWithAnnsReturnedOrder(PURSER);
+        lab.write(tablet, t -> Lab.set(t, ORDERS, "ann/1", "discount", 50));
+        Value.Struct row = Value.Struct.builder()
+                .put("collection", Value.of(ORDERS))
+                .put("document_id", Value.of("ann/1"))
+                .put("user_id", Value.of(PURSER))
+                .build();
+        try (Published now = database(tablet).published()) {
+            assertThat(Json.write(new OwnValues(now)
+                            .addTo(row, (record, commit) -> true)
+                            .get("fields")))
+                    .isEqualTo("{\"discount\":50}");
+        }
+        assertThat(work(tablet)).extracting(Undelivered::userId).containsExactly("ann", PURSER);
+    }
+
+    @Test
+    void the_former_users_completed_subscriptions_do_not_count_for_the_next() {
+        SimulatedPeer tablet = crew.tablet("ann", server);
+        crew.sell(server, "cat/1", 300);
+        crew.disconnect(tablet, server);
+        assertThat(wasComplete(tablet)).isEqualTo(Value.TRUE);
+
+        logIn(tablet, crew.grant("bob"));
+        assertThat(wasComplete(tablet)).isEqualTo(Value.FALSE);
+
+        crew.sell(server, "cat/2", 300);
+        crew.connect(tablet, server);
+        crew.disconnect(tablet, server);
+        assertThat(wasComplete(tablet)).isEqualTo(Value.TRUE);
+    }
+
+    private static Value wasComplete(SimulatedPeer tablet) {
+        return Lab.row(tablet, "sync_subscriptions", "SELECT * FROM `orders`").get("was_complete");
     }
 
     @Test

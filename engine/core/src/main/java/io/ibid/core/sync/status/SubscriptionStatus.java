@@ -11,6 +11,7 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -66,7 +67,8 @@ record SubscriptionStatus(
         return !sources.isEmpty() && !isPartial && sources.stream().allMatch(Source::isComplete);
     }
 
-    Value.Struct row() {
+    /** @param completed the queries that an earlier session has completed */
+    Value.Struct row(Set<QueryKey> completed) {
         Value.Struct.Builder links = Value.Struct.builder();
         for (Source source : sources) {
             links.put(
@@ -82,6 +84,7 @@ record SubscriptionStatus(
                 .put("args", query.arguments())
                 .put("priority", Value.of(priority.text()))
                 .put("state", Value.of(sources.isEmpty() ? "waiting" : isComplete() ? "complete" : "syncing"))
+                .put("was_complete", Value.of(isComplete() || completed.contains(QueryKey.of(query))))
                 .put("progress", Value.of(isComplete() ? 1.0 : fraction))
                 .put("received_documents", Value.of(receivedDocuments))
                 .put("links", links.build())

@@ -6,12 +6,16 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.Priority;
+import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.subscription.Subscriptions;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
+import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class SubscriptionsCollection implements SystemCollection {
     private final Subscriptions subscriptions;
     private final SyncStatus status;
+    private final Supplier<Published> published;
     private final Timers timers;
     private final Supplier<StatementOptions> options;
 
@@ -41,16 +46,21 @@ final class SubscriptionsCollection implements SystemCollection {
     private final ConcurrentSkipListSet<String> deleted = new ConcurrentSkipListSet<>();
 
     SubscriptionsCollection(
-            Subscriptions subscriptions, SyncStatus status, Timers timers, Supplier<StatementOptions> options) {
+            Subscriptions subscriptions,
+            SyncStatus status,
+            Supplier<Published> published,
+            Timers timers,
+            Supplier<StatementOptions> options) {
         this.subscriptions = subscriptions;
         this.status = status;
+        this.published = published;
         this.timers = timers;
         this.options = options;
     }
 
     @Override
     public Object stamp(Published now) {
-        return List.of(status.subscriptions(), subscriptions.admissions(), List.copyOf(deleted));
+        return List.of(status.subscriptions(), subscriptions.admissions(), List.copyOf(deleted), readRulesSince(now));
     }
 
     @Override
@@ -63,11 +73,12 @@ final class SubscriptionsCollection implements SystemCollection {
     public List<Value.Struct> rows() {
         List<Value.Struct> rows = new ArrayList<>();
         SortedSet<String> listed = new TreeSet<>();
+        SortedSet<QueryKey> completed = completedQueries();
         for (SubscriptionStatus subscription : status.subscriptions()) {
             String id = subscription.query().name();
             if (!deleted.contains(id)) {
                 listed.add(id);
-                rows.add(subscription.row());
+                rows.add(subscription.row(completed));
             }
         }
         SortedMap<String, Subscriptions.Registered> unlisted = new TreeMap<>();
@@ -79,9 +90,37 @@ final class SubscriptionsCollection implements SystemCollection {
         }
         for (Subscriptions.Registered waiting : unlisted.values()) {
             rows.add(SubscriptionStatus.waiting(waiting.query(), waiting.priority())
-                    .row());
+                    .row(completed));
         }
         return rows;
+    }
+
+    /**
+     * Returns the queries that a remote peer has completed under the present user's read rules. The stored resume tokens
+     * name them, so they are known offline and after a restart.
+     */
+    private SortedSet<QueryKey> completedQueries() {
+        SortedSet<QueryKey> completed = new TreeSet<>();
+        try (Published now = published.get()) {
+            long since = readRulesSince(now);
+            now.tokens().values().stream()
+                    .filter(token -> since == 0 || token.ownCommit() > since)
+                    .forEach(token -> completed.addAll(completeIn(token.bytes())));
+        }
+        return completed;
+    }
+
+    private static SortedSet<QueryKey> completeIn(byte[] resumeToken) {
+        try {
+            return ResumeToken.decode(resumeToken).complete();
+        } catch (MalformedException unreadable) {
+            return new TreeSet<>(); // the next session with this sender starts from the beginning
+        }
+    }
+
+    private static long readRulesSince(Published now) {
+        LoginTable.ReadRules rules = LoginTable.readRules(now.image());
+        return rules == null ? 0 : rules.since();
     }
 
     @Override

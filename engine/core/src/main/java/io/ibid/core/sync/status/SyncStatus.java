@@ -127,7 +127,7 @@ public final class SyncStatus {
         }
         this.refreshTimer = new CoalescingTimer(host.env().timers(), this::refresh);
         this.subscriptions = new SubscriptionsCollection(
-                host.subscriptions(), this, host.env().timers(), statements);
+                host.subscriptions(), this, host::published, host.env().timers(), statements);
         this.degradations =
                 new Degradations(host.config().peerKey(), host.peers().setAside());
         this.snapshot = new Snapshot(
