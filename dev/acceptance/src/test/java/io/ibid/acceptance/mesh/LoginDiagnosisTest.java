@@ -7,6 +7,7 @@ import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.cli.client.ApiClient;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.runtime.diagnosis.Cause;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.server.tls.TlsChoice;
@@ -37,6 +38,13 @@ class LoginDiagnosisTest extends LoginFixture {
     private Member withToken(Member device, String serverUrl, String token) {
         device.database.sync().logins().use(ServerAddress.parse(serverUrl), PROVIDER, token);
         return device.subscribe(CARS).start(serverUrl);
+    }
+
+    @Test
+    void a_rejected_first_login_is_no_missing_credential_for_the_lan() {
+        Member till = fixture.peer("till");
+        till.database.sync().configureLan(LanMode.MDNS, 0);
+        withToken(till, url, "wrong").awaitCauses(Cause.LOGIN_REJECTED);
     }
 
     @Test

@@ -20,10 +20,9 @@ final class DiscoveryCheck {
         return finding == null ? List.of() : List.of(finding);
     }
 
-    /** Returns whether a dial to a server has not failed yet, so that a login may be in flight. */
-    private static boolean isDiallingServer(Facts facts) {
-        return facts.sync().addresses().stream()
-                .anyMatch(status -> ServerAddress.isUrl(status.address()) && status.failure() == null);
+    /** Returns whether the peer dials a server. Its login is then in flight, or that connection has a finding of its own. */
+    private static boolean dialsServer(Facts facts) {
+        return facts.sync().addresses().stream().anyMatch(status -> ServerAddress.isUrl(status.address()));
     }
 
     private static @Nullable Finding whyAlone(Facts facts) {
@@ -31,7 +30,7 @@ final class DiscoveryCheck {
         return switch (lan.state()) {
             case STOPPED, DISABLED -> null;
             case NO_CREDENTIAL ->
-                facts.login() != Facts.OwnLogin.NO_DEFECT || isDiallingServer(facts)
+                facts.login() != Facts.OwnLogin.NO_DEFECT || dialsServer(facts)
                         ? null
                         : new Finding(
                                 Cause.NO_CREDENTIAL,
