@@ -138,8 +138,8 @@ class QueryErrorTest {
                 SELECT * FROM a WHERE x IN (SELECT 1 UNION SELECT 2) => query/unsupported UNION is not supported (line 1, column 38)
                 WITH x AS (SELECT 1) SELECT * FROM x => query/unsupported WITH is not supported (line 1, column 1)
                 SELECT * FROM cars USE IDS ('a','b') => query/unsupported ('a', 'b') is not supported (line 1, column 28)
-                SELECT *, x FROM c => query/unsupported unqualified * with other projection elements is not supported (line 1, column 8)
-                SELECT x, * FROM c => query/unsupported unqualified * with other projection elements is not supported (line 1, column 11)
+                SELECT *, x FROM c => query/unsupported unqualified * with other projection elements is not supported; write the collection or its alias before it, as in c.* (line 1, column 8)
+                SELECT x, * FROM c => query/unsupported unqualified * with other projection elements is not supported; write the collection or its alias before it, as in c.* (line 1, column 11)
                 """);
     }
 

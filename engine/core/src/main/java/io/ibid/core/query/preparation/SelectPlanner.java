@@ -205,7 +205,9 @@ public final class SelectPlanner {
                 case Projection.Everything(int at) -> {
                     if (!alone) {
                         throw error(
-                                QUERY_UNSUPPORTED, "unqualified * with other projection elements is not supported", at);
+                                QUERY_UNSUPPORTED,
+                                "unqualified * with other projection elements is not supported; write the collection or its alias before it, as in c.*",
+                                at);
                     }
                     items.add(new Item(projection, null, "*"));
                 }
