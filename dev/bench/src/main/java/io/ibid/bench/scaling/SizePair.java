@@ -27,7 +27,8 @@ record SizePair(String name, Growth growth, Usage small, Usage large) {
         Usage warmingUp = large.measure();
         SizePair pair = new SizePair(name, growth, small.measure(), warmingUp);
         for (int round = 1; round < rounds || (round < 4 * rounds && pair.isCliff()); round++) {
-            if (pair.large.processorNs() > REPEATED_NS_MAX) {
+            // The first run also loads classes, so it does not decide on a cliff.
+            if ((round > 1 || !pair.isCliff()) && pair.large.processorNs() > REPEATED_NS_MAX) {
                 break;
             }
             Usage atLarge = pair.large.least(large.measure());

@@ -169,7 +169,7 @@ public enum SyncThreshold implements Threshold {
      * collection's changes.
      */
     PINNED_IDS(Range.tunable(16, 0, 1)),
-    /** Documents of a collection beyond which a backfill from nothing, and its estimate, use indexes. */
+    /** Documents of a collection beyond which a backfill from nothing, and its estimate, use indexes however many queries it has. */
     INDEXED_BACKFILL_DOCUMENTS(Range.tunable(1_000, 0, 2)),
     /**
      * Documents that one backfill finds by secondary indexes, at about 150 bytes each; with more it scans the

@@ -263,6 +263,15 @@ public final class ByteWriter {
         return Arrays.copyOf(buffer, size);
     }
 
+    /** Returns the written bytes with others inserted at a position. It copies those only once. */
+    public byte[] toByteArrayWith(int position, byte[] inserted) {
+        byte[] result = new byte[size + inserted.length];
+        System.arraycopy(buffer, 0, result, 0, position);
+        System.arraycopy(inserted, 0, result, position, inserted.length);
+        System.arraycopy(buffer, position, result, position + inserted.length, size - position);
+        return result;
+    }
+
     /** Copies the written bytes into an array, which must have space for them. */
     public void copyTo(byte[] target, int offset) {
         System.arraycopy(buffer, 0, target, offset, size);

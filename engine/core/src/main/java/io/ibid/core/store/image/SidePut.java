@@ -25,9 +25,8 @@ public record SidePut(byte[] key, byte @Nullable [] value) {
         if (value == null) {
             batch.remove(key);
         } else {
-            batch.put(
-                    key,
-                    new ByteWriter(value.length + 8).varint(commit).bytes(value).toByteArray());
+            ByteWriter prefix = new ByteWriter(16).varint(commit);
+            batch.put(key, prefix.toByteArrayWith(prefix.size(), value));
         }
     }
 }

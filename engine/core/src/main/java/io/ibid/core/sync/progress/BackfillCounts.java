@@ -1,5 +1,6 @@
 package io.ibid.core.sync.progress;
 
+import java.util.Collections;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.sync.subscription.QueryKey;
 import java.util.Collection;
@@ -46,6 +47,11 @@ public final class BackfillCounts {
         }
     }
 
+    /** A {@link DocumentCount} at one moment. */
+    public record ArrivedShare(long documents, double fraction) {
+        public static final ArrivedShare NOTHING = new ArrivedShare(0, 0);
+    }
+
     private final SortedMap<QueryKey, SortedMap<PeerKey, DocumentCount>> byQuery = new TreeMap<>();
 
     /** Makes the count that of the sender's backfill of these queries. */
@@ -60,14 +66,14 @@ public final class BackfillCounts {
         return bySender == null ? null : bySender.get(sender);
     }
 
-    /** Returns the count of the query's backfill that has brought the most documents. */
-    public DocumentCount furthest(QueryKey query) {
-        SortedMap<PeerKey, DocumentCount> bySender = byQuery.get(query);
-        return bySender == null
-                ? new DocumentCount(0)
-                : bySender.values().stream()
-                        .max(Comparator.comparingLong(DocumentCount::received))
-                        .orElseThrow();
+    /** Returns, for each query with an unfinished backfill, the one that has brought the most documents. */
+    public SortedMap<QueryKey, ArrivedShare> furthest() {
+        SortedMap<QueryKey, ArrivedShare> furthest = new TreeMap<>();
+        byQuery.forEach((query, bySender) -> {
+            DocumentCount count = Collections.max(bySender.values(), Comparator.comparingLong(DocumentCount::received));
+            furthest.put(query, new ArrivedShare(count.received(), count.fraction()));
+        });
+        return furthest;
     }
 
     /** Drops the counts of the queries that are complete or cancelled. */

@@ -131,6 +131,11 @@ public final class ProgressiveSync {
         storage.deferMerges(!(phase instanceof Phase.Inactive));
     }
 
+    /** Returns a copy of the queries that are partly visible. */
+    public SortedSet<QueryKey> queries() {
+        return new TreeSet<>(queries);
+    }
+
     /** Returns a copy of the queries that are partly visible through this sender's backfill. */
     public SortedSet<QueryKey> queriesFrom(StoreId from) {
         return from.equals(phase.sender()) ? new TreeSet<>(queries) : new TreeSet<>();

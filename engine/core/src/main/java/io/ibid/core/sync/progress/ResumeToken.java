@@ -123,7 +123,7 @@ public record ResumeToken(
 
     public byte[] encode() {
         byte[] queries = CompleteQueries.of(complete).encoded();
-        ByteWriter out = new ByteWriter(128 + queries.length);
+        ByteWriter out = new ByteWriter(128);
         DocumentKey evicted = unreported.document();
         out.u8(evicted == null ? FORMAT : FORMAT_WITH_EVICTED_DOCUMENT)
                 .varint(commit)
@@ -132,7 +132,7 @@ public record ResumeToken(
         if (evicted != null) {
             out.text(evicted.collection()).blob(evicted.id().bytes());
         }
-        out.bytes(queries);
+        int queriesAt = out.size();
         out.varint(tags.size());
         tags.forEach((collection, tag) -> out.text(collection).fixed64(tag));
         out.varint(parked.size());
@@ -145,10 +145,11 @@ public record ResumeToken(
         });
         out.varint(comparedMs);
         if (partial == null) {
-            return out.u8(0).toByteArray();
+            out.u8(0);
+        } else {
+            partial.write(out.u8(1));
         }
-        partial.write(out.u8(1));
-        return out.toByteArray();
+        return out.toByteArrayWith(queriesAt, queries);
     }
 
     /**

@@ -44,7 +44,7 @@ final class AcceptancePolicy implements Reception {
     private final RefusalKeeper.Collector refusedWork;
     private final boolean resurrects;
     private final Set<ContentHash> skippedVersions;
-    private final SortedMap<String, List<SubscriptionQuery>> queries = new TreeMap<>();
+    private final SortedMap<String, List<SubscriptionQuery>> queries;
 
     /** By collection. Filled on demand. */
     private final SortedMap<String, SubscriptionMatcher> matchers = new TreeMap<>();
@@ -76,13 +76,12 @@ final class AcceptancePolicy implements Reception {
 
         resurrects = host.tombstones().resurrects() || remote.resurrects();
         hasEverything = access.serves(remote) && registry.isCausallyComplete(QueryKey.EVERYTHING);
-        for (SubscriptionQuery query : context.wanted()) {
-            if (query.isUnfiltered() && registry.isCausallyComplete(QueryKey.of(query))) {
-                completeCollections.add(query.collection());
+        queries = context.wantedByCollection();
+        queries.forEach((collection, ofCollection) -> {
+            if (ofCollection.stream().anyMatch(query -> query.isUnfiltered() && registry.isCausallyComplete(QueryKey.of(query)))) {
+                completeCollections.add(collection);
             }
-            queries.computeIfAbsent(query.collection(), name -> new ArrayList<>())
-                    .add(query);
-        }
+        });
     }
 
     @Override

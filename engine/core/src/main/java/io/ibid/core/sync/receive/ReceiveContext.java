@@ -1,5 +1,7 @@
 package io.ibid.core.sync.receive;
 
+import java.util.TreeMap;
+import java.util.SortedMap;
 import io.ibid.core.env.Env;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Decided;
@@ -69,6 +71,13 @@ record ReceiveContext(
     List<SubscriptionQuery> wanted() {
         boolean isServedByRegion = !host.access().sendsSubscriptionsTo(remote);
         return isServedByRegion ? List.of() : host.subscriptions().queriesFor(remote);
+    }
+
+    /** Returns the {@link #wanted} queries by collection. */
+    SortedMap<String, List<SubscriptionQuery>> wantedByCollection() {
+        return host.access().sendsSubscriptionsTo(remote)
+                ? host.subscriptions().queriesByCollectionFor(remote)
+                : new TreeMap<>();
     }
 
     /** Returns whether fingerprints and filters for the remote peer may include the document. Any thread. */

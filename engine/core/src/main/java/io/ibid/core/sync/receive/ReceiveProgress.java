@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.sync.progress.CompletedPosition;
 import io.ibid.core.sync.progress.BackfillCounts;
 import io.ibid.core.sync.progress.BackfillCounts.DocumentCount;
 import io.ibid.core.sync.progress.ResumeToken;
@@ -71,17 +72,13 @@ final class ReceiveProgress {
     }
 
     /**
-     * Returns the sender's commit up to which the query is complete, or a negative number. A query is complete once we
-     * have all that it selects of the sender's state at connection, which includes the documents that we had evicted.
-     * The sender must have accepted the resume token.
+     * Returns the complete queries. A query is complete once we have all that it selects of the sender's state at
+     * connection, which includes the documents that we had evicted. The sender must have accepted the resume token.
      */
-    long completeUpTo(QueryKey query) {
+    CompletedPosition completed() {
         ResumeToken token = tokens.current();
-        return token != null
-                        && token.commit() >= helloHead
-                        && tokens.isComplete(query)
-                        && evictions.isBacklogConfirmed()
-                ? token.commit()
-                : -1;
+        return token != null && token.commit() >= helloHead && evictions.isBacklogConfirmed()
+                ? new CompletedPosition(token.commit(), token.complete())
+                : CompletedPosition.NONE;
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.sync.progress.CompletedPosition;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Commit;
@@ -438,9 +439,9 @@ public final class Receiver {
         return pipeline.awaitsOtherSenders();
     }
 
-    /** See {@link ReceiveProgress#completeUpTo}. Before RESUME_OK, the token of a restored sender still looks valid. */
-    public long completeUpTo(SubscriptionQuery query) {
-        return resumption.isStreaming() ? progress.completeUpTo(QueryKey.of(query)) : -1;
+    /** See {@link ReceiveProgress#completed}. Before RESUME_OK, the token of a restored sender still looks valid. */
+    public CompletedPosition completed() {
+        return resumption.isStreaming() ? progress.completed() : CompletedPosition.NONE;
     }
 
     /** Returns how many documents arrived in this session after a change that depends on them. */

@@ -106,10 +106,8 @@ final class IndexedBackfill {
     private void plan(Asking asking, String collection, List<SubscriptionQuery> ofCollection, Published snapshot) {
         Source source = snapshot.source(ReadSettings.SHOWN);
         IdLookup readable = context.readable().lookupIfLarge(snapshot, collection);
-        if (!isResumed
-                && ofCollection.stream().allMatch(query -> query.mayUse(source.indexes()))
-                && SyncThreshold.INDEXED_BACKFILL_DOCUMENTS.isExceededBy(
-                        readable == null ? source.count(collection) : readable.estimate())) {
+        long documents = readable == null ? source.count(collection) : readable.estimate();
+        if (!isResumed && DocumentFinder.prefersStatements(ofCollection, source, documents)) {
             asking.queries.put(collection, ofCollection);
             candidates.requestFilter(collection);
         } else if (readable != null) {

@@ -40,24 +40,6 @@ record SubscriptionStatus(
         }
     }
 
-    static SubscriptionStatus of(SubscriptionQuery query, SortedMap<PeerKey, Session> open, SyncHost host) {
-        QueryKey queryKey = QueryKey.of(query);
-        List<Source> sources = new ArrayList<>();
-        open.forEach((key, session) -> {
-            if (host.access().sendsSubscriptionsTo(Objects.requireNonNull(session.remote()))) {
-                sources.add(new Source(key, session.receiver().completeUpTo(query)));
-            }
-        });
-        DocumentCount count = host.backfillCounts().furthest(queryKey);
-        return new SubscriptionStatus(
-                query,
-                Objects.requireNonNull(host.subscriptions().priorityOf(queryKey)),
-                List.copyOf(sources),
-                host.progressiveSync().includes(queryKey),
-                count.received(),
-                count.fraction());
-    }
-
     /** Returns the status of a subscription that the loop has yet to add. */
     static SubscriptionStatus waiting(SubscriptionQuery query, Priority priority) {
         return new SubscriptionStatus(query, priority, List.of(), false, 0, 0);

@@ -74,7 +74,7 @@ final class SubscriptionsCollection implements SystemCollection {
         List<Value.Struct> rows = new ArrayList<>();
         SortedSet<String> listed = new TreeSet<>();
         SortedSet<QueryKey> completed = completedQueries();
-        for (SubscriptionStatus subscription : status.subscriptions()) {
+        for (SubscriptionStatus subscription : status.subscriptions().all()) {
             String id = subscription.query().name();
             if (!deleted.contains(id)) {
                 listed.add(id);

@@ -79,7 +79,7 @@ public final class SyncStatus {
     private record Snapshot(
             List<PeerEntry> entries,
             List<AddressStatus> addresses,
-            List<SubscriptionStatus> subscriptions,
+            SubscriptionStatuses subscriptions,
             PeerAccess ownAccess,
             SyncScopes scopes,
             SyncTotals traffic) {
@@ -133,7 +133,7 @@ public final class SyncStatus {
         this.snapshot = new Snapshot(
                 List.of(),
                 List.of(),
-                List.of(),
+                SubscriptionStatuses.of(open, host),
                 ownAccess(host),
                 host.access().scopes(),
                 SyncTotals.of(host.peers().traffic()));
@@ -155,9 +155,7 @@ public final class SyncStatus {
         snapshot = new Snapshot(
                 List.copyOf(entries.values()),
                 connections.addresses(),
-                host.subscriptions().queries().stream()
-                        .map(query -> SubscriptionStatus.of(query, open, host))
-                        .toList(),
+                SubscriptionStatuses.of(open, host),
                 ownAccess(host),
                 host.access().scopes(),
                 SyncTotals.of(host.peers().traffic()));
@@ -273,11 +271,11 @@ public final class SyncStatus {
      */
     public boolean areSubscriptionsComplete() {
         Snapshot current = snapshot;
-        if (!current.subscriptions().stream().allMatch(SubscriptionStatus::isComplete)) {
+        if (!current.subscriptions().areComplete()) {
             return false;
         }
         Set<QueryKey> listed = new TreeSet<>();
-        current.subscriptions().forEach(subscription -> listed.add(QueryKey.of(subscription.query())));
+        current.subscriptions().registered().forEach(subscription -> listed.add(QueryKey.of(subscription.query())));
         return host.subscriptions().registered().stream().allMatch(each -> listed.contains(QueryKey.of(each.query())))
                 && (listed.isEmpty() || current.addresses().stream().allMatch(this::hasOutcome));
     }
@@ -374,7 +372,7 @@ public final class SyncStatus {
                 degradations);
     }
 
-    List<SubscriptionStatus> subscriptions() {
+    SubscriptionStatuses subscriptions() {
         return snapshot.subscriptions();
     }
 
@@ -382,9 +380,9 @@ public final class SyncStatus {
         boolean inMilliseconds = usesMilliseconds;
         Snapshot current = snapshot;
         Set<Priority> priorities = new TreeSet<>();
-        current.subscriptions().forEach(subscription -> priorities.add(subscription.priority()));
+        current.subscriptions().registered().forEach(subscription -> priorities.add(subscription.priority()));
         if (priorities.size() == 1 && priorities.contains(Priority.NORMAL)) {
-            priorities.clear(); // an application without priorities gets the rows of earlier releases
+            priorities.clear(); // an application without priorities gets only Ditto's fields
         }
         try (Published now = host.published()) {
             return peers(current, now).stream()

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * the loop, by one thread, while its snapshot is open.
  */
 public final class DocumentFinder {
+    /** A statement costs less than a scan of so many documents. */
+    private static final int DOCUMENTS_PER_STATEMENT = 100;
+
     private final Published snapshot;
     private final String collection;
     private final Permitted permitted;
@@ -57,11 +60,17 @@ public final class DocumentFinder {
             cost = costByIds;
             usesQueries = true;
         }
-        if (SyncThreshold.INDEXED_BACKFILL_DOCUMENTS.isExceededBy(Math.min(cost, source.count(collection)))
-                && queries.stream().allMatch(query -> query.mayUse(source.indexes()))) {
+        if (prefersStatements(queries, source, Math.min(cost, source.count(collection)))) {
             selected = runStatements(source, queries, cost);
             usesQueries |= selected != null;
         }
+    }
+
+    /** Returns whether indexes serve all the queries, and their statements should replace a scan of so many documents. */
+    public static boolean prefersStatements(List<SubscriptionQuery> queries, Source source, long documents) {
+        return (SyncThreshold.INDEXED_BACKFILL_DOCUMENTS.isExceededBy(documents)
+                        || documents > (long) DOCUMENTS_PER_STATEMENT * queries.size())
+                && queries.stream().allMatch(query -> query.mayUse(source.indexes()));
     }
 
     /** Returns null if a statement fails, if the result is too long, or if it takes more reads than the lookup. */

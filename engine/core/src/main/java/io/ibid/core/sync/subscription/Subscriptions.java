@@ -1,5 +1,7 @@
 package io.ibid.core.sync.subscription;
 
+import java.util.Collections;
+import java.util.SortedMap;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Timers;
 import io.ibid.core.query.SubscriptionQuery;
@@ -27,6 +29,10 @@ public final class Subscriptions {
     /** A query that a user has registered with a priority. */
     public record Registered(SubscriptionQuery query, Priority priority) {}
 
+    /** The distinct queries that select something. Every unit and every status reads them, so they are listed only after a change. */
+    private record ListedQueries(
+            List<SubscriptionQuery> all, List<Registered> withPriorities, SortedMap<String, List<SubscriptionQuery>> byCollection) {}
+
     /** How often each query of a synced collection is admitted and not released; no count is 0. Any thread. */
     private final ConcurrentMap<Registered, Integer> registered = new ConcurrentHashMap<>();
 
@@ -39,6 +45,9 @@ public final class Subscriptions {
     private volatile Runnable admissionListener = () -> {};
     private volatile boolean hasEverAdmitted;
     private @Nullable Supplier<SubscriptionQuery> serverQuery;
+
+    /** Null after a change. */
+    private @Nullable ListedQueries listed;
 
     /** The number of references whose priority is not the normal one. */
     private int prioritized;
@@ -119,7 +128,7 @@ public final class Subscriptions {
         }
         prioritized += priority == Priority.NORMAL ? 0 : 1;
         if (counted.references().merge(priority, 1, Integer::sum) == 1) {
-            scheduleNotification();
+            onChanged();
         }
     }
 
@@ -141,12 +150,13 @@ public final class Subscriptions {
             if (counted.references().isEmpty()) {
                 queries.remove(key);
             }
-            scheduleNotification();
+            onChanged();
         }
     }
 
     /** A notification visits all queries, so an app that registers thousands one by one must not cause one for each. */
-    private void scheduleNotification() {
+    private void onChanged() {
+        listed = null;
         notification.schedule(queries.size() / QUERIES_PER_DELAY_MS);
     }
 
@@ -178,21 +188,47 @@ public final class Subscriptions {
 
     /** Returns the distinct queries in a fixed order, without those on system collections, which select nothing. */
     public List<SubscriptionQuery> queries() {
-        List<SubscriptionQuery> result = new ArrayList<>();
-        for (Counted counted : queries.values()) {
-            if (!counted.query().isSystem()) {
-                result.add(counted.query());
-            }
+        return listed().all();
+    }
+
+    /** Returns the {@link #queries}, each with its most urgent priority. */
+    public List<Registered> queriesWithPriorities() {
+        return listed().withPriorities();
+    }
+
+    private ListedQueries listed() {
+        if (listed == null) {
+            List<Registered> distinct = queries.values().stream()
+                    .filter(counted -> !counted.query().isSystem())
+                    .map(counted -> new Registered(counted.query(), counted.references().firstKey()))
+                    .toList();
+            List<SubscriptionQuery> all = distinct.stream().map(Registered::query).toList();
+            SortedMap<String, List<SubscriptionQuery>> byCollection = new TreeMap<>();
+            all.forEach(query -> byCollection.computeIfAbsent(query.collection(), name -> new ArrayList<>()).add(query));
+            byCollection.replaceAll((name, ofCollection) -> Collections.unmodifiableList(ofCollection));
+            listed = new ListedQueries(all, distinct, byCollection);
         }
-        return result;
+        return listed;
     }
 
     /** Returns the queries to send to this remote peer. */
     public List<SubscriptionQuery> queriesFor(RemotePeer remote) {
-        List<SubscriptionQuery> result = queries();
+        return serverQuery != null && remote.isServer() ? with(queries(), serverQuery.get()) : queries();
+    }
+
+    /** Returns {@link #queriesFor} by collection, in a new map. */
+    public SortedMap<String, List<SubscriptionQuery>> queriesByCollectionFor(RemotePeer remote) {
+        SortedMap<String, List<SubscriptionQuery>> result = new TreeMap<>(listed().byCollection());
         if (serverQuery != null && remote.isServer()) {
-            result.add(serverQuery.get());
+            SubscriptionQuery query = serverQuery.get();
+            result.put(query.collection(), with(result.getOrDefault(query.collection(), List.of()), query));
         }
+        return result;
+    }
+
+    private static List<SubscriptionQuery> with(List<SubscriptionQuery> others, SubscriptionQuery last) {
+        List<SubscriptionQuery> result = new ArrayList<>(others);
+        result.add(last);
         return result;
     }
 }

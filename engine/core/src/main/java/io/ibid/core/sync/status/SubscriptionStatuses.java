@@ -1,0 +1,63 @@
+package io.ibid.core.sync.status;
+
+import io.ibid.core.sync.context.SyncHost;
+import io.ibid.core.sync.progress.BackfillCounts.ArrivedShare;
+import io.ibid.core.sync.progress.CompletedPosition;
+import io.ibid.core.sync.session.Session;
+import io.ibid.core.sync.subscription.QueryKey;
+import io.ibid.core.sync.subscription.Subscriptions.Registered;
+import io.ibid.core.env.PeerKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
+/**
+ * The state of all subscriptions at one moment. The loop takes it after each unit, so it shares the lists of queries,
+ * and only a reader pays for each subscription. Immutable.
+ *
+ * @param sources the connected remote peers that get the subscriptions
+ * @param partial the queries of a progressive initial sync that is still running
+ * @param backfills the queries with an unfinished backfill
+ */
+record SubscriptionStatuses(
+        List<Registered> registered,
+        SortedMap<PeerKey, CompletedPosition> sources,
+        SortedSet<QueryKey> partial,
+        SortedMap<QueryKey, ArrivedShare> backfills) {
+
+    /** Loop only. */
+    static SubscriptionStatuses of(SortedMap<PeerKey, Session> open, SyncHost host) {
+        List<Registered> registered = host.subscriptions().queriesWithPriorities();
+        SortedMap<PeerKey, CompletedPosition> sources = new TreeMap<>();
+        if (!registered.isEmpty()) { // a server has no subscriptions, and thousands of sessions
+            open.forEach((key, session) -> {
+                if (host.access().sendsSubscriptionsTo(Objects.requireNonNull(session.remote()))) {
+                    sources.put(key, session.receiver().completed());
+                }
+            });
+        }
+        return new SubscriptionStatuses(
+                registered, sources, host.progressiveSync().queries(), host.backfillCounts().furthest());
+    }
+
+    List<SubscriptionStatus> all() {
+        return registered.stream().map(this::statusOf).toList();
+    }
+
+    boolean areComplete() {
+        return registered.stream().map(this::statusOf).allMatch(SubscriptionStatus::isComplete);
+    }
+
+    private SubscriptionStatus statusOf(Registered subscription) {
+        QueryKey query = QueryKey.of(subscription.query());
+        List<SubscriptionStatus.Source> links = new ArrayList<>(sources.size());
+        sources.forEach((peer, completed) -> links.add(
+                new SubscriptionStatus.Source(peer, completed.queries().contains(query) ? completed.commit() : -1)));
+        ArrivedShare arrived = backfills.getOrDefault(query, ArrivedShare.NOTHING);
+        return new SubscriptionStatus(
+                subscription.query(), subscription.priority(), links, partial.contains(query), arrived.documents(), arrived.fraction());
+    }
+}
