@@ -8,6 +8,8 @@ import static io.ibid.simulation.OracleLab.local;
 import static io.ibid.simulation.OracleLab.question;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.threshold.Ablation;
+import io.ibid.simulation.machine.RunTuning;
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
@@ -80,6 +82,47 @@ class ExemptionTest {
         run.write(device, t -> TransactionModel.execute(t, seed));
 
         assertThat(Lab.knows(device, "questions", FIRST)).isTrue();
+    }
+
+    // ---- the merge of all writes
+
+    /** All peers lose the same sibling, so their documents are equal, and only I5 can notice it. */
+    @Test
+    void only_a_document_whose_merge_has_added_an_event_is_exempt_from_the_merge_of_all_writes() {
+        RunTuning.run(Ablation.DROP_LOSING_SIBLINGS, () -> {
+            connect(2);
+            run.ask(device, FIRST);
+            run.ask(device, SECOND);
+            updateConcurrently(FIRST, "SET at = 1, n = 5", "APPLY n INCREMENT BY 1 SET at = 2");
+            run.mesh.requireMergeOfSurvivingWrites();
+
+            updateConcurrently(SECOND, "SET at = 1", "SET at = 2");
+            assertViolates("I5", run.mesh::requireMergeOfSurvivingWrites);
+            return run;
+        });
+    }
+
+    private void updateConcurrently(String id, String onDevice, String onServer) {
+        String update = "UPDATE questions %s WHERE _id = '" + id + "'";
+        run.restrict(device, local("questions"));
+        run.write(device, t -> TransactionModel.execute(t, update.formatted(onDevice)));
+        run.write(server, t -> TransactionModel.execute(t, update.formatted(onServer)));
+        run.restrict(device, local());
+        run.lab.run(5_000);
+    }
+
+    @Test
+    void a_write_must_reach_every_peer_unless_a_scope_withholds_it() {
+        connect(3);
+        SimulatedPeer behind = run.add(BOTH);
+        run.restrict(server, local("questions"));
+        run.ask(server, FIRST);
+        run.mesh.requireMergeOfSurvivingWrites();
+
+        run.deafen(behind, QUESTIONS);
+        run.restrict(server, local());
+        run.lab.run(5_000);
+        assertViolates("I5", run.mesh::requireMergeOfSurvivingWrites);
     }
 
     // ---- causal order

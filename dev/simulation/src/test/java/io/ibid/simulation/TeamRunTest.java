@@ -63,6 +63,7 @@ class TeamRunTest {
                 .containsKeys("M1 signed versions", "M1 pieces of blobs", "M2 changes of late members", "M3 photos")
                 .containsKeys("terms of leaders", "restores of the server", "restores of devices", "evictions")
                 .containsKeys("mutual dismissals", "relayed signed versions", "exchanges")
+                .containsKey("M1 resumed runs")
                 .containsKeys("M5 undone changes", "M5 writes after a logout", "documents beyond a credential")
                 .containsKeys("refusals", "changes of subscriptions", "offline switches")
                 .containsKeys("logins of ALL", "logins of CREDENTIAL_ONLY", "logins of CERTIFICATE_ONLY");

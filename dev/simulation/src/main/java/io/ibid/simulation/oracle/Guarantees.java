@@ -542,6 +542,31 @@ public final class Guarantees {
                                 && user(receiver).rights().mayWrite(key)));
     }
 
+    /**
+     * Returns the peers from which every version of the document must reach this one now, over peers that subscribe to
+     * all its versions.
+     *
+     * @param neighbours by peer: the running peers with which it syncs
+     */
+    BitSet suppliersOf(int peer, DocumentKey key, List<List<Integer>> neighbours) {
+        BitSet suppliers = new BitSet();
+        if (isUnhindered(key) && !restrictions.appliesNow(key)) {
+            addSuppliers(suppliers, peer, key, neighbours);
+        }
+        return suppliers;
+    }
+
+    private void addSuppliers(BitSet suppliers, int peer, DocumentKey key, List<List<Integer>> neighbours) {
+        suppliers.set(peer);
+        if (isIn(subscribed(peer), key) && user(peer).rights().mayRead(key)) {
+            for (int neighbour : neighbours.get(peer)) {
+                if (!suppliers.get(neighbour)) {
+                    addSuppliers(suppliers, neighbour, key, neighbours);
+                }
+            }
+        }
+    }
+
     /** Whether the sender's scope lets the collection pass to the receiver now. */
     boolean isOpen(int sender, int receiver, String collection) {
         return scopes.get(sender).of(collection).admits(population.servers().get(receiver));

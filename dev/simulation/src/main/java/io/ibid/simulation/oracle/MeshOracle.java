@@ -164,6 +164,31 @@ public final class MeshOracle {
                 }
             }
         }
+        if (!conditions.isScripted()) {
+            requireMergeOfSurvivingWrites();
+        }
+    }
+
+    /** Checks I5 in a run with any faults. */
+    public void requireMergeOfSurvivingWrites() {
+        List<List<Integer>> neighbours =
+                peers.stream().map(peer -> neighboursOf(peer.number())).toList();
+        for (SimulatedPeer peer : peers) {
+            if (!conditions.absent().contains(peer.number())) {
+                try (Published state = processOf(peer).database().published()) {
+                    oracle.requireMergeOfSurvivingWrites(peer.number(), state, neighbours);
+                }
+            }
+        }
+    }
+
+    private List<Integer> neighboursOf(int peer) {
+        List<List<Integer>> dials = conditions.population().dials();
+        return peers.stream()
+                .map(SimulatedPeer::number)
+                .filter(other -> !conditions.absent().contains(other)
+                        && (dials.get(peer).contains(other) || dials.get(other).contains(peer)))
+                .toList();
     }
 
     /**

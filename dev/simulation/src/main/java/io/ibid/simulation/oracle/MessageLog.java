@@ -46,7 +46,11 @@ public final class MessageLog {
 
     /** Returns a reader for the frames of one end of a connection, which passes their messages to the consumer. */
     public Consumer<byte[]> reader(Consumer<Message> onMessage) {
-        FrameReader reader = new FrameReader();
+        return reader(new FrameReader(), onMessage);
+    }
+
+    /** Like {@link #reader(Consumer)}, for a consumer that supplies the reused pieces to the frame reader. */
+    public Consumer<byte[]> reader(FrameReader reader, Consumer<Message> onMessage) {
         return frame -> {
             if (frame[0] == SESSION_CHANNEL) {
                 reader.open(frame);

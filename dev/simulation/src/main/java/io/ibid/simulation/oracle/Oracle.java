@@ -1,5 +1,7 @@
 package io.ibid.simulation.oracle;
 
+import io.ibid.core.value.FieldType;
+import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
@@ -73,6 +75,8 @@ public final class Oracle {
     private final TreeMap<String, String> stateByVector = new TreeMap<>();
     /** The merge of all writes to each document. */
     private final TreeMap<DocumentKey, Document> truth = new TreeMap<>();
+
+    private final WriteHistory writes = new WriteHistory();
 
     private final TreeMap<String, Integer> transactionByTick = new TreeMap<>();
     private final TreeMap<Integer, Long> latestTickByPeer = new TreeMap<>();
@@ -190,6 +194,7 @@ public final class Oracle {
                             Ablation.NONE,
                             () -> truth.computeIfAbsent(write.key(), fresh -> new Document())
                                     .merge(write.delta(), 1));
+                    writes.add(write.key(), before, write.delta(), dot);
                     boolean deletes = Written.isDeletion(write.delta());
                     if (deletes) {
                         deleted.add(write.key());
@@ -870,20 +875,52 @@ public final class Oracle {
     }
 
     /**
-     * Checks I5: the peer's documents must equal the merge of all writes and deletions, including purged ones. This
-     * holds only in runs where no peer loses power, and none is away for longer than servers keep tombstones.
+     * Checks I5 in a scenario: the peer's documents must equal the merge of all writes and deletions, including purged
+     * ones. This holds only if no peer loses power, and none is away for longer than servers keep tombstones.
      */
     void requireMergeOfAllWrites(int peer, Published state) {
         truth.forEach((key, document) -> {
             Record record = state.record(key);
             String shown = record == null ? "" : liveState(record.document());
-            if (shares.count("I5", !guarantees.isLocked(key)) && !shown.equals(liveState(document))) {
-                throw new Violation(
-                        "I5",
-                        "peer " + peer + " shows in the end of " + name(key) + " " + shown + ", not "
-                                + liveState(document));
+            if (shares.count("I5", !guarantees.isLocked(key))) {
+                requireEqual(peer, key, shown, document);
             }
         });
+    }
+
+    /**
+     * Checks I5 after any faults. Each document must be the merge of the writes that its version vector names, and that
+     * must name every write that has a route from its author to the peer.
+     *
+     * @param neighbours by peer: the running peers with which it syncs
+     */
+    void requireMergeOfSurvivingWrites(int peer, Published state, List<List<Integer>> neighbours) {
+        for (DocumentKey key : truth.keySet()) {
+            Record record = state.record(key);
+            if (record != null && shares.count("I5", !record.isLocalSeed() && !writes.isAmended(key, record.vv()))) {
+                requireEqual(peer, key, liveState(record.document()), writes.mergeOf(key, record.vv()));
+            }
+            requireWritesOfSuppliers(peer, key, vv(state, key), guarantees.suppliersOf(peer, key, neighbours));
+        }
+    }
+
+    private static void requireEqual(int peer, DocumentKey key, String shown, Document merged) {
+        if (!shown.equals(liveState(merged))) {
+            throw new Violation("I5", "peer " + peer + " shows in the end of " + name(key) + " " + shown + ", not " + liveState(merged));
+        }
+    }
+
+    /** A write that its author no longer shows is left to I15, I20 and I21. */
+    private void requireWritesOfSuppliers(int peer, DocumentKey key, VersionVector has, BitSet suppliers) {
+        for (Written transaction : byDocument.getOrDefault(key, List.of())) {
+            Dot dot = transaction.dot(key);
+            if (!has.covers(dot)
+                    && suppliers.get(transaction.origin())
+                    && shown(transaction.origin()).latest(key).covers(dot)) {
+                throw new Violation(
+                        "I5", "peer " + peer + " lacks in the end transaction " + transaction.id() + " of peer " + transaction.origin() + " in " + name(key));
+            }
+        }
     }
 
     /**

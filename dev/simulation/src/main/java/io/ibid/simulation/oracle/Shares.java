@@ -19,6 +19,7 @@ public final class Shares {
             Map.entry("I2", 75),
             Map.entry("I3", 75),
             Map.entry("I4", 99),
+            Map.entry("I5", 90),
             Map.entry("I6", 85),
             Map.entry("I7", 100),
             Map.entry("I8", 90),

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The entries that a server has received on each lane of each session, in their order. A REUSE names some of them only
+ * The entries that each lane of each session has carried in one direction, in their order. A REUSE names some of them only
  * by their hash. One thread.
  */
 final class ReceivedLanes {

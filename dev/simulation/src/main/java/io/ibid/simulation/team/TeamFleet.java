@@ -100,7 +100,6 @@ final class TeamFleet implements Fleet {
         String user = TeamSchema.USERS.get(apps.size() % TeamSchema.USERS.size());
         TeamApp app = new TeamApp(device, user, server, this, random.split());
         device.install(app);
-        device.interceptor = () -> server.interceptorOf(device);
         apps.add(app);
     }
 

@@ -50,6 +50,7 @@ final class TeamServer {
     private final Deployment deployment;
     private final Checks checks;
     private final AcceptanceOracle acceptance;
+    private final SentEntries sent;
     private final KnownAuthors authors;
     private final GrantOracle grants;
     private final RightsHistory history;
@@ -66,9 +67,6 @@ final class TeamServer {
     /** The dialling end of the connection that is being made. */
     private DeviceEnd dialling = new DeviceEnd();
 
-    /** The newest connection of each device to the server. */
-    private final Map<String, DeviceEnd> uplinks = new HashMap<>();
-
     private UnaryOperator<Message> planted = UnaryOperator.identity();
 
     /** @param committedUs the virtual time of each commit */
@@ -81,8 +79,8 @@ final class TeamServer {
         /** Null before HELLO. */
         private @Nullable StoreId store;
 
-        /** Set once a lane has reused a piece. Only the device can decode the entries that follow it. */
-        private @Nullable RemovalOracle checkedOnArrival;
+        /** Null on a connection between neighbours. */
+        private SentEntries.@Nullable Downlink downlink;
 
         /** Null on a connection between neighbours. */
         private ContinuityOracle.@Nullable Uplink uplink;
@@ -93,6 +91,7 @@ final class TeamServer {
         this.deployment = deployment;
         this.checks = checks;
         this.acceptance = new AcceptanceOracle(checks);
+        this.sent = new SentEntries(checks);
         this.authors = new KnownAuthors(fleet.time());
         this.grants = new GrantOracle(fleet.time(), authors, checks);
         this.history = new RightsHistory(fleet.time());
@@ -231,7 +230,7 @@ final class TeamServer {
             DeviceEnd device = new DeviceEnd();
             dialling = device;
             if (end.to().equals(address())) {
-                uplinks.put(end.from(), device);
+                device.downlink = sent.connect();
                 device.uplink = Objects.requireNonNull(continuityByAddress.get(end.from()))
                         .onConnected(Objects.requireNonNull(newest).committedUs());
             }
@@ -248,6 +247,8 @@ final class TeamServer {
                     device.store = hello.storeId();
                     authors.onNamed(end.from(), hello.storeId());
                     device.user = DecodedGrants.of(hello.credential()).userId();
+                } else if (message instanceof Message.Staged staged && device.downlink != null) {
+                    device.downlink.onOffered(staged);
                 } else if (message instanceof Message.Chunk chunk && !end.to().equals(address())) {
                     chunk.entries()
                             .forEach(entry -> checks.count(
@@ -257,16 +258,15 @@ final class TeamServer {
         }
         DeviceEnd device = dialling;
         RemovalOracle removals = Objects.requireNonNull(newest).removals();
-        return messages.reader(message -> {
+        SentEntries.Downlink downlink = Objects.requireNonNull(device.downlink);
+        return messages.reader(downlink.frames(), message -> {
                     trace(end, message);
                     Objects.requireNonNull(device.uplink).onServerSent(message);
-                    if (message instanceof Message.Chunk chunk) {
+                    if (message instanceof Message.Chunk || message instanceof Message.Reuse) {
                         removals.catchUp();
-                        chunk.entries().forEach(entry -> removals.onSent(device.user, entry));
+                        downlink.entriesOf(message).forEach(entry -> removals.onSent(device.user, entry));
                     } else if (message instanceof Message.Ack) {
                         authors.onSynced(end.to(), Objects.requireNonNull(device.store));
-                    } else if (message instanceof Message.Reuse) {
-                        device.checkedOnArrival = removals;
                     }
                 })
                 .andThen(frame -> removals.onSent(device.user, frame));
@@ -293,26 +293,6 @@ final class TeamServer {
     /** Returns an interceptor for one database of the server. */
     Interceptor interceptor() {
         return acceptance.interceptor(planted);
-    }
-
-    /** Returns an interceptor for one process of a device. */
-    Interceptor interceptorOf(SimulatedPeer device) {
-        IdentityHashMap<SessionContext, DeviceEnd> ends = new IdentityHashMap<>();
-        return new Interceptor() {
-            @Override
-            public Message inbound(SessionContext session, Message message) {
-                if (message instanceof Message.Hello hello && hello.isServer()) {
-                    ends.put(session, Objects.requireNonNull(uplinks.get(device.address())));
-                }
-                DeviceEnd end = ends.get(session);
-                RemovalOracle removals = end == null ? null : end.checkedOnArrival;
-                if (end != null && removals != null && message instanceof Message.Chunk chunk) {
-                    checks.count("M1 chunks of resumed lanes");
-                    chunk.entries().forEach(entry -> removals.onSent(end.user, entry));
-                }
-                return message;
-            }
-        };
     }
 
     void plant(UnaryOperator<Message> fault) {
