@@ -109,6 +109,14 @@ final class ScalingBenchmarkTest {
     }
 
     @Test
+    void a_slow_first_run_is_no_cliff() throws Exception {
+        double[] largeNs = {1e11};
+        SizePair pair = SizePair.measure(
+                "test", Growth.LINEAR, 1, () -> new Usage(1e6, Double.NaN), () -> new Usage(largeNs[0] /= 100, Double.NaN));
+        assertThat(pair.lines()).extracting(Measurement::ratio).containsExactly(10.0);
+    }
+
+    @Test
     @Tag("long")
     void no_statement_allocates_more_than_its_job_allows() throws Exception {
         assertThat(new ScalingBenchmark(List.of("scaling/java")).run(Settings.trial(folder)))

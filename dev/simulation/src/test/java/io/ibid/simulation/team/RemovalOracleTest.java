@@ -110,7 +110,7 @@ class RemovalOracleTest {
 
     private FrameWriter afterHello() {
         FrameWriter out = new FrameWriter(0);
-        out.add(new Message.Hello(Message.Hello.PROTOCOL, SimulatedPeer.DATABASE, peer.peerKey(), server.store().storeId(), /* isServer= */ true, 0, 0,
+        out.add(new Message.Hello(Message.Hello.PROTOCOL, SimulatedPeer.DATABASE, peer.peerKey().bytes(), server.store().storeId(), /* isServer= */ true, 0, 0,
                 new byte[Message.Hello.NONCE_BYTES], Message.Hello.MANDATORY, 1 << 20, 0, new byte[0]));
         return out;
     }
