@@ -2,6 +2,7 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.sync.wire.Message;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.database.WritePath;
 import io.ibid.core.query.data.Modification;
@@ -89,6 +90,37 @@ class RollbackTest extends SessionFixture {
         assertThat(field(device, "state")).isEqualTo("paid");
         note(device);
         assertBothHistories(111, device, server);
+    }
+
+    /** A unit under the old store id would replace the server's token, which is the only proof of the rollback. */
+    @Test
+    void the_lost_history_returns_although_a_kill_has_come_before_the_new_store_id() {
+        connect();
+        rollBackPaidOrder(device);
+        lab.start(device, List.of(server), CARS);
+        Lab.process(device).database().writer().request(new IdleWrite());
+        lab.run(5_000);
+        assertThat(lab.resets()).contains(Message.Reset.Reason.AHEAD);
+
+        restart(device, server);
+        lab.run(SETTLE_MS);
+
+        assertThat(field(device, "state")).isEqualTo("paid");
+    }
+
+    @Test
+    void the_lost_history_returns_although_the_disk_has_rejected_the_new_store_id() {
+        connect();
+        rollBackPaidOrder(device);
+        lab.start(device, List.of(server), CARS);
+        device.disk().inject(PowerCutStorage.Fault.DISK_FULL);
+        lab.run(5_000);
+        assertThat(lab.resets()).contains(Message.Reset.Reason.AHEAD);
+
+        device.disk().repair();
+        lab.run(3 * SETTLE_MS);
+
+        assertThat(field(device, "state")).isEqualTo("paid");
     }
 
     /** The backup holds an increment that the lost history has delivered, so it must not count twice. */

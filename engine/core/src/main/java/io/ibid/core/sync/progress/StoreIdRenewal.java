@@ -20,6 +20,7 @@ public final class StoreIdRenewal {
     private final Writer writer;
     private final Runnable onRenewed;
     private long notBeforeMs = Long.MIN_VALUE;
+    private boolean isOwed;
 
     /** @param onRenewed called when the new id is durable, which makes the HELLO of every session out of date */
     public StoreIdRenewal(Clock clock, Writer writer, Runnable onRenewed) {
@@ -35,14 +36,21 @@ public final class StoreIdRenewal {
             return;
         }
         notBeforeMs = nowMs + SyncThreshold.STORE_RENEWAL_PAUSE_MS.value();
+        isOwed = true;
         log.error("This store was restored or copied ({}). It gets a new store id and keeps its documents", evidence);
         writer.submit(Head::renewal, decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {
                 notBeforeMs = Long.MIN_VALUE; // the next proof tries again
                 log.warn("Cannot write the new store id, so the store keeps its old one: {}", cause.getMessage());
             } else {
+                isOwed = false;
                 onRenewed.run();
             }
         });
+    }
+
+    /** Returns whether a proof was accepted, and the new id is not durable yet. */
+    public boolean isOwed() {
+        return isOwed;
     }
 }

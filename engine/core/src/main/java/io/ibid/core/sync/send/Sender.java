@@ -47,6 +47,7 @@ import org.slf4j.Logger;
  */
 public final class Sender {
     private static final Logger log = Logs.of(Sender.class);
+    private static final long RENEWAL_RETRY_MS = 5_000;
 
     private enum Phase implements CheckedPhase<Phase> {
         /** Only SUBS, REFUSED, STAGED and RESUME are legal. */
@@ -91,6 +92,9 @@ public final class Sender {
 
     /** Null unless the session follows sets. */
     private final @Nullable SetFilter sets;
+
+    /** Whether RESUME has named a commit that our history lacks. */
+    private boolean hasProvedRestore;
 
     private Phase phase = Phase.AWAITING_RESUME;
     private ResumedDespiteEvictions resumedDespiteEvictions = ResumedDespiteEvictions.NONE;
@@ -267,11 +271,21 @@ public final class Sender {
         // It treats our first CUT as confirmation that we handled those evictions, so the units must commit first.
         // That CUT also replaces the token that has shown a rollback, so the doubts about evictions must be durable
         // too.
-        if (awaitsRedelivery || host.isApplying().test(remote.storeId())) {
+        if (hasProvedRestore && host.storeIdRenewal().isOwed()) {
+            host.writer().submit(head -> Change.NOTHING, afterRenewal -> session.event(this::endBeforeFirstCut));
+        } else if (awaitsRedelivery || host.isApplying().test(remote.storeId())) {
             host.writer().submit(head -> Change.NOTHING, afterEarlierWrites -> session.event(this::startStreaming));
         } else {
             startStreaming();
         }
+    }
+
+    /**
+     * A CUT under the old store id would replace the token that has proved our restore. If we then died without a new id,
+     * the remote peer would never return what we have lost. A renewal that succeeds has ended the session already.
+     */
+    private void endBeforeFirstCut() {
+        session.fail(FaultCode.BUSY, "this store was restored, and cannot write its new id yet", RENEWAL_RETRY_MS);
     }
 
     /**
@@ -334,8 +348,7 @@ public final class Sender {
         host.progress(remote).onResume(isOfOurHistory ? resume.commit() : 0);
         if (reset != null && reset.collections().isEmpty()) {
             if (reset.reason().provesRestore()) {
-                host.storeIdRenewal()
-                        .request("remote peer " + remote.peerKey() + " has seen commits that this store does not have");
+                renewStoreId();
             }
             subscriptions.withoutLane().forEach(subscription -> subscription.reset(snapshot.commitId()));
         } else if (reset != null && reset.reason() == Message.Reset.Reason.RIGHTS) {
@@ -351,9 +364,13 @@ public final class Sender {
     /** The remote peer shows the batches of a progressive backfill, and returns lost ones only to a new store id. */
     private void renewIfOffersProveRestore(Message.Resume resume, Published snapshot) {
         if (resume.backfills().stream().anyMatch(offer -> Resumption.isOfLostHistory(offer.checkpoint(), snapshot))) {
-            host.storeIdRenewal()
-                    .request("remote peer " + remote.peerKey() + " has read commits that this store does not have");
+            renewStoreId();
         }
+    }
+
+    private void renewStoreId() {
+        hasProvedRestore = true;
+        host.storeIdRenewal().request("remote peer " + remote.peerKey() + " has seen commits that this store does not have");
     }
 
     private void startLane(SendLane lane, ResumePlan.Start start, Message.Resume resume, Published snapshot) {
