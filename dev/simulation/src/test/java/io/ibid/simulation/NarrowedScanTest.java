@@ -47,7 +47,10 @@ class NarrowedScanTest {
     }
 
     private static Tuning plain() {
-        return Tuning.production().with(PINNED_IDS, 0).with(SHORTLIST_DOCUMENTS, 1).with(CHANGE_SCAN_ENTRIES, 4);
+        return Tuning.production()
+                .with(PINNED_IDS, 0)
+                .with(SHORTLIST_DOCUMENTS, 1)
+                .with(CHANGE_SCAN_ENTRIES, 4);
     }
 
     /** Order 3 is deleted, and its tombstone keeps the shop. */

@@ -2,13 +2,13 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.sync.wire.Message;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.database.WritePath;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;

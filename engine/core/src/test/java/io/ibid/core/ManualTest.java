@@ -33,6 +33,7 @@ class ManualTest {
 
     private static final Pattern CODE_BLOCK = Pattern.compile("^ *```.*?^ *```", Pattern.DOTALL | Pattern.MULTILINE);
     private static final Pattern LINK = Pattern.compile("]\\((?![a-z]+:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
+    private static final Pattern QUOTATION = Pattern.compile("\\[\"([^\"]+)\"]\\(([^)#]+)");
     private static final Pattern HEADING = Pattern.compile("^#+ (.*)$", Pattern.MULTILINE);
     private static final Pattern PAGE_PATH = Pattern.compile("docs/[\\w/-]+\\.md");
 
@@ -125,6 +126,20 @@ class ManualTest {
             }
         }
         assertThat(unreached).isEmpty();
+    }
+
+    @Test
+    void every_exemption_of_the_oracles_quotes_the_present_manual() {
+        Path page = DESIGN.resolve("verification.md");
+        List<MatchResult> quotations = QUOTATION.matcher(text(page)).results().toList();
+        assertThat(quotations).hasSizeGreaterThan(20);
+        assertThat(quotations.stream()
+                        .filter(quotation -> !text(page.resolveSibling(quotation.group(2)))
+                                .replaceAll("\\s+", " ")
+                                .contains(quotation.group(1)))
+                        .map(MatchResult::group))
+                .as("quotations in verification.md that the linked page lacks")
+                .isEmpty();
     }
 
     @Test

@@ -112,7 +112,11 @@ final class ScalingBenchmarkTest {
     void a_slow_first_run_is_no_cliff() throws Exception {
         double[] largeNs = {1e11};
         SizePair pair = SizePair.measure(
-                "test", Growth.LINEAR, 1, () -> new Usage(1e6, Double.NaN), () -> new Usage(largeNs[0] /= 100, Double.NaN));
+                "test",
+                Growth.LINEAR,
+                1,
+                () -> new Usage(1e6, Double.NaN),
+                () -> new Usage(largeNs[0] /= 100, Double.NaN));
         assertThat(pair.lines()).extracting(Measurement::ratio).containsExactly(10.0);
     }
 

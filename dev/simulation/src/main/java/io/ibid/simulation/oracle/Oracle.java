@@ -1,7 +1,5 @@
 package io.ibid.simulation.oracle;
 
-import io.ibid.core.value.FieldType;
-import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
@@ -906,7 +904,9 @@ public final class Oracle {
 
     private static void requireEqual(int peer, DocumentKey key, String shown, Document merged) {
         if (!shown.equals(liveState(merged))) {
-            throw new Violation("I5", "peer " + peer + " shows in the end of " + name(key) + " " + shown + ", not " + liveState(merged));
+            throw new Violation(
+                    "I5",
+                    "peer " + peer + " shows in the end of " + name(key) + " " + shown + ", not " + liveState(merged));
         }
     }
 
@@ -918,7 +918,9 @@ public final class Oracle {
                     && suppliers.get(transaction.origin())
                     && shown(transaction.origin()).latest(key).covers(dot)) {
                 throw new Violation(
-                        "I5", "peer " + peer + " lacks in the end transaction " + transaction.id() + " of peer " + transaction.origin() + " in " + name(key));
+                        "I5",
+                        "peer " + peer + " lacks in the end transaction " + transaction.id() + " of peer "
+                                + transaction.origin() + " in " + name(key));
             }
         }
     }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteHistory {
     /** @param dot null for an INITIAL document */
-    private record LocalWrite(VersionVector known, Delta delta, @Nullable Dot dot) {
+    private record LocalWrite(
+            VersionVector known, Delta delta, @Nullable Dot dot) {
         boolean hasMade(Dot event) {
             return delta.vv().get(event.actor()) == event.hlc() && !known.covers(event);
         }
@@ -44,7 +45,8 @@ final class WriteHistory {
     /** Returns whether a merge has added an event of its own, as it does when it copies the cells of a hidden counter. */
     boolean isAmended(DocumentKey key, VersionVector vv) {
         List<LocalWrite> writes = includedIn(key, vv);
-        return !vv.filter(event -> writes.stream().noneMatch(write -> write.hasMade(event))).isEmpty();
+        return !vv.filter(event -> writes.stream().noneMatch(write -> write.hasMade(event)))
+                .isEmpty();
     }
 
     /** Returns the merge of the writes that the vector includes. */
@@ -57,6 +59,8 @@ final class WriteHistory {
     }
 
     private List<LocalWrite> includedIn(DocumentKey key, VersionVector vv) {
-        return byDocument.getOrDefault(key, List.of()).stream().filter(write -> write.delta().vv().isAtMost(vv)).toList();
+        return byDocument.getOrDefault(key, List.of()).stream()
+                .filter(write -> write.delta().vv().isAtMost(vv))
+                .toList();
     }
 }

@@ -1,11 +1,10 @@
 package io.ibid.simulation.team;
 
-import io.ibid.core.value.ByteReader;
 import io.ibid.core.sync.wire.ContentHash;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.Piece;
-import java.util.ArrayList;
+import io.ibid.core.value.ByteReader;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -62,7 +61,8 @@ final class SentEntries {
         }
 
         private List<Message.Entry> runOf(Message.Reuse reuse) {
-            List<Message.Entry> run = earlierLanes.entriesOf(Objects.requireNonNull(staged).runs().get(reuse.index()));
+            List<Message.Entry> run =
+                    earlierLanes.entriesOf(Objects.requireNonNull(staged).runs().get(reuse.index()));
             if (run.isEmpty()) {
                 checks.report("M1", "the server names a run that it has never sent");
             }
@@ -76,7 +76,8 @@ final class SentEntries {
             for (byte[] partial : frames.copyPartialEntries()) {
                 for (Piece piece : Piece.cut(partial, 0, partial.length)) {
                     pieces.computeIfAbsent(
-                            piece.hash(), hash -> Arrays.copyOfRange(partial, piece.offset(), piece.offset() + piece.length()));
+                            piece.hash(),
+                            hash -> Arrays.copyOfRange(partial, piece.offset(), piece.offset() + piece.length()));
                 }
             }
             return entries;

@@ -3,27 +3,27 @@ package io.ibid.simulation.team;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import java.util.ArrayList;
-import io.ibid.simulation.oracle.MessageLog;
 import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.sync.wire.ContentHash;
-import io.ibid.core.sync.wire.Message;
-import io.ibid.core.sync.wire.Piece;
-import io.ibid.core.sync.wire.FrameWriter;
-import io.ibid.core.crdt.Delta;
-import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.database.Database;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.wire.ContentHash;
+import io.ibid.core.sync.wire.FrameWriter;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.sync.wire.Piece;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.network.VirtualTime;
+import io.ibid.simulation.oracle.MessageLog;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -40,15 +40,14 @@ class RemovalOracleTest {
     private final Checks checks = new Checks();
     private final SentEntries sent = new SentEntries(checks);
     private final SimulatedPeer peer = new SimulatedPeer(
-                    time,
-                    new SimulatedNetwork(time, random, 1, 1),
-                    Machine.quick(8 << 20, 1 << 20, 256 << 20),
-                    random,
-                    0,
-                    /* isServer= */ true,
-                    SimulatedPeer.DATABASE);
-    private final Database server = peer.start(List.of(), List.of())
-            .database();
+            time,
+            new SimulatedNetwork(time, random, 1, 1),
+            Machine.quick(8 << 20, 1 << 20, 256 << 20),
+            random,
+            0,
+            /* isServer= */ true,
+            SimulatedPeer.DATABASE);
+    private final Database server = peer.start(List.of(), List.of()).database();
     private final RemovalOracle oracle = new RemovalOracle(server, new ClockHistory(time), checks);
 
     @Test
@@ -110,8 +109,19 @@ class RemovalOracleTest {
 
     private FrameWriter afterHello() {
         FrameWriter out = new FrameWriter(0);
-        out.add(new Message.Hello(Message.Hello.PROTOCOL, SimulatedPeer.DATABASE, peer.peerKey().bytes(), server.store().storeId(), /* isServer= */ true, 0, 0,
-                new byte[Message.Hello.NONCE_BYTES], Message.Hello.MANDATORY, 1 << 20, 0, new byte[0]));
+        out.add(new Message.Hello(
+                Message.Hello.PROTOCOL,
+                SimulatedPeer.DATABASE,
+                peer.peerKey().bytes(),
+                server.store().storeId(),
+                /* isServer= */ true,
+                0,
+                0,
+                new byte[Message.Hello.NONCE_BYTES],
+                Message.Hello.MANDATORY,
+                1 << 20,
+                0,
+                new byte[0]));
         return out;
     }
 
@@ -121,7 +131,9 @@ class RemovalOracleTest {
 
     private static List<Message.Entry> send(FrameWriter out, SentEntries.Downlink link) {
         List<Message.Entry> entries = new ArrayList<>();
-        new MessageLog().reader(link.frames(), message -> entries.addAll(link.entriesOf(message))).accept(out.take());
+        new MessageLog()
+                .reader(link.frames(), message -> entries.addAll(link.entriesOf(message)))
+                .accept(out.take());
         return entries;
     }
 
@@ -138,10 +150,7 @@ class RemovalOracleTest {
                             Transaction transaction =
                                     head.transaction(server.settings().writing());
                             statements.accept(transaction);
-                            edits.addNote(
-                                    transaction,
-WORK,
-                                    AttachmentToken.of(id, length, Value.Struct.EMPTY));
+                            edits.addNote(transaction, WORK, AttachmentToken.of(id, length, Value.Struct.EMPTY));
                             return transaction.seal();
                         },
                         decided -> {});

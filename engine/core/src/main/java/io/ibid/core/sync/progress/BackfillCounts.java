@@ -1,9 +1,9 @@
 package io.ibid.core.sync.progress;
 
-import java.util.Collections;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.sync.subscription.QueryKey;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.SortedMap;
 import java.util.TreeMap;

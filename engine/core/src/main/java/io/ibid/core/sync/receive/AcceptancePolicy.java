@@ -17,7 +17,6 @@ import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.ContentHash;
 import io.ibid.core.value.Value;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -78,7 +77,8 @@ final class AcceptancePolicy implements Reception {
         hasEverything = access.serves(remote) && registry.isCausallyComplete(QueryKey.EVERYTHING);
         queries = context.wantedByCollection();
         queries.forEach((collection, ofCollection) -> {
-            if (ofCollection.stream().anyMatch(query -> query.isUnfiltered() && registry.isCausallyComplete(QueryKey.of(query)))) {
+            if (ofCollection.stream()
+                    .anyMatch(query -> query.isUnfiltered() && registry.isCausallyComplete(QueryKey.of(query)))) {
                 completeCollections.add(collection);
             }
         });

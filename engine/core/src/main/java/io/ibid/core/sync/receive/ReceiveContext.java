@@ -1,7 +1,5 @@
 package io.ibid.core.sync.receive;
 
-import java.util.TreeMap;
-import java.util.SortedMap;
 import io.ibid.core.env.Env;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Decided;
@@ -25,6 +23,8 @@ import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

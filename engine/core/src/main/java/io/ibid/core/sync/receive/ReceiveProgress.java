@@ -1,8 +1,8 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.sync.progress.CompletedPosition;
 import io.ibid.core.sync.progress.BackfillCounts;
 import io.ibid.core.sync.progress.BackfillCounts.DocumentCount;
+import io.ibid.core.sync.progress.CompletedPosition;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.Message;

@@ -1,6 +1,5 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.sync.progress.CompletedPosition;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Commit;
@@ -11,6 +10,7 @@ import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SessionKey;
 import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.progress.CompletedPosition;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.FaultCode;

@@ -370,7 +370,8 @@ public final class Sender {
 
     private void renewStoreId() {
         hasProvedRestore = true;
-        host.storeIdRenewal().request("remote peer " + remote.peerKey() + " has seen commits that this store does not have");
+        host.storeIdRenewal()
+                .request("remote peer " + remote.peerKey() + " has seen commits that this store does not have");
     }
 
     private void startLane(SendLane lane, ResumePlan.Start start, Message.Resume resume, Published snapshot) {

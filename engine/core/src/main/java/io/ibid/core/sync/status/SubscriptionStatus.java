@@ -2,17 +2,11 @@ package io.ibid.core.sync.status;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.sync.context.SyncHost;
-import io.ibid.core.sync.progress.BackfillCounts.DocumentCount;
-import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.value.Value;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 
 /**
  * One row of {@code system:sync_subscriptions} at one moment. Immutable.

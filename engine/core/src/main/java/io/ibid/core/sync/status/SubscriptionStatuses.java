@@ -1,12 +1,12 @@
 package io.ibid.core.sync.status;
 
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.progress.BackfillCounts.ArrivedShare;
 import io.ibid.core.sync.progress.CompletedPosition;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.subscription.Subscriptions.Registered;
-import io.ibid.core.env.PeerKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -40,7 +40,10 @@ record SubscriptionStatuses(
             });
         }
         return new SubscriptionStatuses(
-                registered, sources, host.progressiveSync().queries(), host.backfillCounts().furthest());
+                registered,
+                sources,
+                host.progressiveSync().queries(),
+                host.backfillCounts().furthest());
     }
 
     List<SubscriptionStatus> all() {
@@ -58,6 +61,11 @@ record SubscriptionStatuses(
                 new SubscriptionStatus.Source(peer, completed.queries().contains(query) ? completed.commit() : -1)));
         ArrivedShare arrived = backfills.getOrDefault(query, ArrivedShare.NOTHING);
         return new SubscriptionStatus(
-                subscription.query(), subscription.priority(), links, partial.contains(query), arrived.documents(), arrived.fraction());
+                subscription.query(),
+                subscription.priority(),
+                links,
+                partial.contains(query),
+                arrived.documents(),
+                arrived.fraction());
     }
 }

@@ -1,14 +1,14 @@
 package io.ibid.core.sync.subscription;
 
-import java.util.Collections;
-import java.util.SortedMap;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Timers;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.sync.peer.RemotePeer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -31,7 +31,9 @@ public final class Subscriptions {
 
     /** The distinct queries that select something. Every unit and every status reads them, so they are listed only after a change. */
     private record ListedQueries(
-            List<SubscriptionQuery> all, List<Registered> withPriorities, SortedMap<String, List<SubscriptionQuery>> byCollection) {}
+            List<SubscriptionQuery> all,
+            List<Registered> withPriorities,
+            SortedMap<String, List<SubscriptionQuery>> byCollection) {}
 
     /** How often each query of a synced collection is admitted and not released; no count is 0. Any thread. */
     private final ConcurrentMap<Registered, Integer> registered = new ConcurrentHashMap<>();
@@ -200,11 +202,15 @@ public final class Subscriptions {
         if (listed == null) {
             List<Registered> distinct = queries.values().stream()
                     .filter(counted -> !counted.query().isSystem())
-                    .map(counted -> new Registered(counted.query(), counted.references().firstKey()))
+                    .map(counted ->
+                            new Registered(counted.query(), counted.references().firstKey()))
                     .toList();
-            List<SubscriptionQuery> all = distinct.stream().map(Registered::query).toList();
+            List<SubscriptionQuery> all =
+                    distinct.stream().map(Registered::query).toList();
             SortedMap<String, List<SubscriptionQuery>> byCollection = new TreeMap<>();
-            all.forEach(query -> byCollection.computeIfAbsent(query.collection(), name -> new ArrayList<>()).add(query));
+            all.forEach(query -> byCollection
+                    .computeIfAbsent(query.collection(), name -> new ArrayList<>())
+                    .add(query));
             byCollection.replaceAll((name, ofCollection) -> Collections.unmodifiableList(ofCollection));
             listed = new ListedQueries(all, distinct, byCollection);
         }
