@@ -368,8 +368,12 @@ class ExemptionTest {
 
     /** Lets the device lose the first question, in a folder of which the oracle does not know that it is a backup. */
     private void loseQuestion(Consumer<Published> excuse) {
+        lose(() -> run.ask(server, FIRST), excuse);
+    }
+
+    private void lose(Runnable write, Consumer<Published> excuse) {
         Disk before = device.disk().copy(1);
-        run.ask(server, FIRST);
+        write.run();
         device.die(false);
         device.restore(before, false);
         device.takeRestored();
@@ -387,6 +391,20 @@ class ExemptionTest {
                 "I8",
                 () -> loseQuestion(
                         state -> run.oracle.damaged(device.number(), state, question(SECOND)::equals, false)));
+    }
+
+    /** The oracle sees no transaction of a device's own report, only its commit. */
+    @Test
+    void damage_exempts_a_document_that_no_app_has_written_only_if_it_has_destroyed_it() {
+        Runnable report = () -> run.lab.write(device, t -> Lab.insert(t, "questions", FIRST, "at", 0));
+        connect(2);
+        lose(report, state -> run.oracle.damaged(device.number(), state, question(FIRST)::equals, false));
+
+        connect(2);
+        assertViolates(
+                "I8",
+                () -> lose(
+                        report, state -> run.oracle.damaged(device.number(), state, question(SECOND)::equals, false)));
     }
 
     /** Evicts the first question in a commit that the oracle does not see, as a login may do just before a crash. */

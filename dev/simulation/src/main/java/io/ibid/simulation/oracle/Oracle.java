@@ -605,7 +605,7 @@ public final class Oracle {
                     .filter(key -> state.commitId() > 0)
                     .forEach(shown.mayLack::add);
         }
-        for (DocumentKey key : truth.keySet()) {
+        for (DocumentKey key : documentsKnownAt(shown)) {
             if (!isDestroyed.test(key)) {
                 continue;
             }
@@ -728,6 +728,13 @@ public final class Oracle {
         }
     }
 
+    /** Returns all written documents, and those that the peer has shown although no app wrote them, such as its report. */
+    private SortedSet<DocumentKey> documentsKnownAt(PeerView shown) {
+        SortedSet<DocumentKey> keys = new TreeSet<>(truth.keySet());
+        keys.addAll(shown.history.keySet());
+        return keys;
+    }
+
     private List<Written> seeAll(int peer, Published state) {
         PeerView shown = shown(peer);
         guarantees.restrictions().opened(peer, state.commitId());
@@ -737,9 +744,7 @@ public final class Oracle {
                 .forEach(versions -> versions.tailMap(state.commitId(), false).clear());
         List<Written> fresh = new ArrayList<>();
         // INITIAL documents belong to no transaction, and a crash may come between their commit and its publication.
-        TreeSet<DocumentKey> keys = new TreeSet<>(truth.keySet());
-        keys.addAll(shown.history.keySet());
-        for (DocumentKey key : keys) {
+        for (DocumentKey key : documentsKnownAt(shown)) {
             VersionVector vv = vv(state, key);
             shown.note(key, state.commitId(), PeerView.Version.of(state.record(key)));
             evictedWrites.shown(peer, key, vv);

@@ -165,7 +165,7 @@ public record EncodedCredential(
     @Override
     public Value.Struct.Builder addTo(Value.Struct.Builder fields) {
         List<Value> secrets = new ArrayList<>();
-        List<Value> authorities = new ArrayList<>(); // release 0.2.0 reads only the first
+        List<Value> authorities = new ArrayList<>();
         for (EncodedCredential each = this; each != null; each = each.successor) {
             authorities.add(Value.of(each.authority));
             if (each.discoverySecret != null) {

@@ -7,8 +7,8 @@ import io.ibid.peer.transport.stream.InflowMeter;
 import java.util.function.IntSupplier;
 
 /**
- * The {@link Inflow} of an accepted WebSocket. The web server reports only whole WebSocket frames, and devices of
- * releases 0.1.0 and 0.2.0 send 32 KiB in one frame. So each reading also checks whether the web server's buffer has
+ * The {@link Inflow} of an accepted WebSocket. The web server reports only whole WebSocket frames, and a browser
+ * sends each message in one frame. So each reading also checks whether the web server's buffer has
  * grown since the previous reading.
  */
 final class SocketInflow {

@@ -52,7 +52,7 @@ public final class Functions {
 
     private Functions() {}
 
-    /** Returns the functions that Ditto's DQL and the releases up to 0.3.0 lack. */
+    /** Returns the functions that Ditto's DQL lacks. */
     private static List<Function> additions() {
         List<Function> functions = new ArrayList<>();
         functions.addAll(NumberFunctions.additions());
@@ -90,7 +90,7 @@ public final class Functions {
         return BY_NAME.get(name);
     }
 
-    /** Returns whether the function is an addition to Ditto's DQL, which a peer of an older release cannot evaluate. */
+    /** Returns whether the function is an addition to Ditto's DQL, which a peer of release 0.6.0 rejects in a subscription. */
     public static boolean isAddition(String name) {
         for (Function function : ADDITIONS) {
             if (function.name().equalsIgnoreCase(name)) {

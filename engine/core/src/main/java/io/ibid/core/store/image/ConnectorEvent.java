@@ -273,7 +273,7 @@ public record ConnectorEvent(
                 : ofLostDeletion(commit, tombstone.key(), before, removals.greatest());
     }
 
-    /** Each write of a loss names a field, as release 0.5.0 expects. */
+    /** Each write of a loss names a field in the stored form. */
     private static ConnectorEvent ofLostDeletion(long commit, DocumentKey key, Value.Struct before, Dot deletion) {
         return new ConnectorEvent(
                 commit, key, before, null, false, Origin.LOSS, List.of(new FieldWrite(Path.of("_id"), deletion, null)));
