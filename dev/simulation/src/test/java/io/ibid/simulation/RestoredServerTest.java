@@ -562,6 +562,33 @@ class RestoredServerTest {
 
     // ---- logins
 
+    /** The server's guard stands for a removal that the till has not learnt of when it asks. */
+    @Test
+    void a_restored_till_lists_a_loss_although_it_has_just_lost_the_right_to_read() {
+        Lab lab = new Lab();
+        SimulatedPeer server = lab.peer(true);
+        SimulatedPeer till = lab.peer(false);
+        lab.start(server, List.of());
+        lab.start(till, List.of(server), OPEN);
+        SessionFixture.set(till, "evict_keep_delivered_hours", Value.of(0));
+        lab.run(3_000);
+        PowerCutStorage backup = server.disk().copy(1);
+        lab.write(till, t -> Lab.insert(t, "orders", "2", "done", 1));
+        lab.run(3_000);
+        lab.write(till, t -> Lab.evict(t, "orders", "2"));
+        till.die(/* isPowerCut= */ false);
+        till.restore(till.disk().copy(1), /* isNoticed= */ true);
+        server.die(/* isPowerCut= */ false);
+        server.restore(backup, /* isNoticed= */ true);
+        server.guard(Permissions.NONE);
+
+        lab.start(server, List.of());
+        lab.start(till, List.of(server), OPEN);
+        lab.run(10_000);
+
+        assertThat(losses(till)).containsExactly("2");
+    }
+
     @Test
     void a_login_that_may_not_read_them_deletes_the_copies_and_their_photos_at_once() {
         Blob photo = shop.photograph("p", 300_000);

@@ -1,5 +1,7 @@
 package io.ibid.core.redelivery;
 
+import java.util.function.Predicate;
+import io.ibid.core.crdt.Actor;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.env.CheckedPhase;
@@ -15,7 +17,6 @@ import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.LostCommits;
 import io.ibid.core.store.image.LostCommits.LostRange;
-import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -58,13 +59,16 @@ final class LossInquiry {
     private @Nullable DocumentKey position;
 
     /**
-     * The unreadable documents of the page that were written under a former store id. The server reveals only this store's own
-     * events of an unreadable document, and does not recognize those.
+     * The unreadable documents of the page that have no event of this store id, as after a restore. The server reveals only
+     * such events of an unreadable document.
      */
     private final Set<DocumentKey> unverifiable = new TreeSet<>();
 
     /** Whether this pass has skipped a document that sync sends, and that an eviction may still keep from the server. */
     private boolean hasSkippedStored;
+
+    /** Derived on first use for each page. */
+    private @Nullable Predicate<Actor> ownActors;
 
     private boolean needsAnotherPass;
     private int pageBytes = FIRST_PAGE_BYTES;
@@ -140,8 +144,8 @@ final class LossInquiry {
         ByteWriter encoded = new ByteWriter();
         try (Published now = published.get()) {
             Permissions login = LoginTable.presentPermissions(now.image());
-            long inheritedUpTo = Metadata.inheritedUpTo(now.image().snapshot());
             unverifiable.clear();
+            ownActors = null;
             new HiddenCopies(now.image()).forEachInDoubt(position, entry -> {
                 position = entry.key();
                 if (isSentBySync(entry, login, now)) {
@@ -149,10 +153,7 @@ final class LossInquiry {
                 } else if (mayAskAbout(entry, login)) {
                     page.add(new Delivered(entry.key(), entry.uncopied()));
                     page.getLast().write(encoded);
-                    if (inheritedUpTo > 0
-                            && entry.commit() <= inheritedUpTo
-                            && !login.mayRead(
-                                    entry.key().collection(), entry.key().id())) {
+                    if (!login.mayRead(entry.key().collection(), entry.key().id()) && !hasOwnEvent(entry, now)) {
                         unverifiable.add(entry.key());
                     }
                 }
@@ -161,6 +162,14 @@ final class LossInquiry {
         }
         pageBytes = page.isEmpty() ? pageBytes : Math.min(2 * pageBytes, PAGE_BYTES_MAX);
         return page;
+    }
+
+    private boolean hasOwnEvent(DeliveredEviction entry, Published now) {
+        if (ownActors == null) {
+            ownActors = now.image().identity().actors();
+        }
+        Predicate<Actor> isOwn = ownActors;
+        return !entry.uncopied().filter(event -> isOwn.test(event.actor())).isEmpty();
     }
 
     /** Whether the delivered version is stored or retained again, and the login may send it. */
@@ -192,10 +201,10 @@ final class LossInquiry {
                         + " has lost changes that it had acknowledged, and this peer keeps no copy of them.");
         List<Loss> losses = new ArrayList<>();
         for (int i = 0; i < page.size(); i++) {
-            if (missing.positions().get(i)) {
-                losses.add(loss.withDocument(page.get(i).key()));
-            } else if (unverifiable.contains(page.get(i).key())) {
+            if (unverifiable.contains(page.get(i).key())) {
                 losses.add(possibleLoss().withDocument(page.get(i).key()));
+            } else if (missing.positions().get(i)) {
+                losses.add(loss.withDocument(page.get(i).key()));
             }
         }
         record(page, losses);
@@ -206,7 +215,8 @@ final class LossInquiry {
                 Loss.SERVER_ROLLBACK,
                 "The server " + link.peerKey()
                         + " may have lost changes that it had acknowledged, and this peer keeps no copy of them."
-                        + " This peer was restored too, and may not read the document, so check it at the server.");
+                        + " This peer may not read the document, and was restored too or has only passed the changes on,"
+ + " so check it at the server.");
     }
 
     private void record(List<Delivered> page, List<Loss> losses) {

@@ -119,7 +119,8 @@ final class LossResponder {
         Change decide(Head head) {
             for (int i = 0; i < documents.size(); i++) {
                 Delivered document = documents.get(i);
-                missing.set(i, lacks(head.newest(), document.key(), revealed.get(i)));
+                // A device that has just lost the right to read would take silence for a confirmation.
+                missing.set(i, revealed.get(i).isEmpty() || lacks(head.newest(), document.key(), revealed.get(i)));
                 if (writable.get(i) && lacks(head.newest(), document.key(), document.version())) {
                     losses.add(loss.withDocument(document.key()));
                 }
