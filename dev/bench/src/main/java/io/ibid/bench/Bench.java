@@ -2,6 +2,7 @@ package io.ibid.bench;
 
 import io.ibid.bench.cluster.ClusterBenchmarks;
 import io.ibid.bench.cold.ColdBenchmarks;
+import io.ibid.bench.custody.CustodyCostBenchmark;
 import io.ibid.bench.libibid.NativeBenchmarks;
 import io.ibid.bench.links.LinksBenchmark;
 import io.ibid.bench.postgres.PostgresBenchmarks;
@@ -83,6 +84,7 @@ public final class Bench {
         rows.add(new YearsBenchmark("years/shop"));
         rows.add(new LinksBenchmark());
         rows.addAll(RadioBenchmarks.all(1));
+        rows.addAll(CustodyCostBenchmark.all());
         rows.addAll(QueryBenchmarks.all());
         rows.addAll(StoreBenchmarks.underSchema());
         rows.add(QueryBenchmarks.underSchema(1));

@@ -17,7 +17,8 @@ public final class RadioBenchmarks {
                 new CabinBenchmark("radio/cabin", 30, 120_000 / divisor),
                 new FirstSyncBenchmark("radio/first-sync", 500 / divisor),
                 new ReturnBenchmark("radio/return", 60_000 / divisor),
-                new BusyLinkBenchmark("radio/busy-link"));
+                new BusyLinkBenchmark("radio/busy-link"),
+                new ReaderChainBenchmark("radio/two-readers", Math.max(1, 10 / divisor)));
     }
 
     /** Returns a line that is marked as simulated in place of a reference. */

@@ -1,9 +1,8 @@
 package io.ibid.core.redelivery;
 
-import java.util.function.Predicate;
-import io.ibid.core.crdt.Actor;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.crdt.Actor;
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.Logs;
 import io.ibid.core.redelivery.LossMessage.Delivered;
@@ -28,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -216,7 +216,7 @@ final class LossInquiry {
                 "The server " + link.peerKey()
                         + " may have lost changes that it had acknowledged, and this peer keeps no copy of them."
                         + " This peer may not read the document, and was restored too or has only passed the changes on,"
- + " so check it at the server.");
+                        + " so check it at the server.");
     }
 
     private void record(List<Delivered> page, List<Loss> losses) {
