@@ -1,6 +1,7 @@
 package io.ibid.simulation.team;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.database.Database;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.read.Published;
@@ -13,8 +14,10 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Violation;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,9 @@ final class EditOracle {
     private final Checks checks;
     private final List<Edit> pending = new ArrayList<>();
     private final Set<Edit> endangered = new HashSet<>();
+
+    /** The edits that their user has deleted without the right to write the document, with the tombstone's version. */
+    private final Map<Edit, VersionVector> deletedWithoutRight = new HashMap<>();
 
     /** One document's part of an acknowledged transaction. */
     private record Edit(SimulatedPeer device, String user, TeamEdits.Write write) {
@@ -41,7 +47,33 @@ final class EditOracle {
     }
 
     void onAcknowledged(SimulatedPeer device, Grant login, TeamEdits.Write write) {
-        pending.add(new Edit(device, login.userId(), write));
+        Edit edit = new Edit(device, login.userId(), write);
+        pending.add(edit);
+        if (write.isDeletion() && !isWithinCredential(edit, login) && device.process() != null) {
+            onForbiddenDeletion(edit);
+        }
+    }
+
+    private void onForbiddenDeletion(Edit deletion) {
+        DocumentKey key = deletion.write().key();
+        try (Published state = databaseOf(deletion).published()) {
+            Record tombstone = state.recordOrRetained(key);
+            for (Edit edit : pending) {
+                if (edit.device() == deletion.device() && edit.write().key().equals(key) && covers(tombstone, edit)) {
+                    deletedWithoutRight.put(
+                            edit, Objects.requireNonNull(tombstone).vv());
+                }
+            }
+        }
+    }
+
+    /** A server ignores the forbidden deletion of a document that it has never had, since nothing would remain anyway. */
+    private boolean isDeletedUnseen(Edit edit, @Nullable Record atServer) {
+        VersionVector deleted = deletedWithoutRight.get(edit);
+        return deleted != null
+                && (atServer == null
+                        || deleted.filter(event -> atServer.vv().indexOf(event.actor()) >= 0)
+                                .isEmpty());
     }
 
     /** Exempts the edits that a device's backup does not show. */
@@ -91,6 +123,9 @@ final class EditOracle {
     /** Returns the count to which a settled edit belongs, or null if the edit must still arrive. */
     private @Nullable String outcomeOf(Edit edit, Database server, @Nullable Record record) {
         TeamEdits.Write write = edit.write();
+        if (isDeletedUnseen(edit, record)) {
+            return "M3 exempt as deleted unseen";
+        }
         if (record == null || !covers(record, edit)) {
             return endangered.contains(edit) && isListedAsLost(edit) ? "M3 listed as lost" : null;
         }

@@ -31,10 +31,14 @@ final class TeamEdits {
      * @param note a field that no other write touches, so that it keeps the value. Null for a change of membership
      */
     record Write(DocumentKey key, Dot dot, @Nullable String note, Value value) {
+        boolean isDeletion() {
+            return value.equals(Value.of("delete"));
+        }
+
         /** Returns false for a write that cannot be meant to give anyone a right. */
         boolean canGrant() {
             return note == null
-                    && !value.equals(Value.of("delete"))
+                    && !isDeletion()
                     && !value.equals(Value.of("end"))
                     && (key.collection().equals(TeamSchema.STAFF) || !value.equals(Value.of("update")));
         }

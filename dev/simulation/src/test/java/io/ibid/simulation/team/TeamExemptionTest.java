@@ -148,6 +148,26 @@ class TeamExemptionTest {
         assertThat(missingEdit()).isNull();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_document_that_never_left_its_device_needs_no_delivery_only_after_a_forbidden_deletion(boolean isForbidden) {
+        startOffline(OptionalCapabilities.ALL);
+        DocumentKey key = TeamSchema.member(isForbidden ? OTHER_JOB : JOB, "bob");
+        List<TeamEdits.Write> writes = new ArrayList<>();
+        write(t -> writes.addAll(TeamEdits.enrol(t, key)));
+        edits.onAcknowledged(device, login(), writes.getFirst());
+        writeAsBackend(t -> TeamEdits.enrol(t, TeamSchema.member(OTHER_JOB, ANN)));
+        assertThat(missingEdit()).hasMessageStartingWith("M3");
+
+        write(t -> {
+            t.delete(key.collection(), key.id());
+            writes.add(new TeamEdits.Write(key, t.dotOf(key), null, Value.of("delete")));
+        });
+        edits.onAcknowledged(device, login(), writes.getLast());
+
+        assertThat(missingEdit() == null).isEqualTo(isForbidden);
+    }
+
     // ---- M4 and M6
 
     private @Nullable Violation difference() {
