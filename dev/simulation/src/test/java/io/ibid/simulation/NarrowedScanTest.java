@@ -120,6 +120,12 @@ class NarrowedScanTest {
         assertThat(withheld()).isEqualTo(Value.of(0));
     }
 
+    @Test
+    void an_index_serves_a_single_query_on_a_collection_of_moderate_size() {
+        assertThat(firstSync(Tuning.production(), "shop = 3")).hasSize(ORDERS / SHOPS);
+        assertThat(withheld()).isEqualTo(Value.of(0));
+    }
+
     /**
      * The device's slow disk delays an ACK, so the server cannot ask about its full page of HELD candidates. The backfill
      * then restarts with a new index, and requests the device's filter.
