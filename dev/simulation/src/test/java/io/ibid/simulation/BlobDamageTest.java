@@ -148,6 +148,20 @@ class BlobDamageTest {
     }
 
     @Test
+    void the_stamp_of_the_missing_blobs_changes_with_their_rows() {
+        deliver();
+        fixture.lab.run(60_000);
+        StampedRows missing =
+                new StampedRows(fixture.server, attachments(fixture.server).missing());
+        fixture.lab.run(1_000);
+        missing.assertSameStamp();
+
+        damageAndRead(fixture.server);
+        assertThat(missing.checkedRows()).hasSize(1);
+        fixture.runUntil(() -> missing.checkedRows().isEmpty(), 60_000);
+    }
+
+    @Test
     void a_server_lists_a_damaged_blob_as_missing_and_fetches_it_again() {
         deliver();
         fixture.lab.run(60_000);

@@ -70,6 +70,20 @@ class SetAsideTest extends DegradationFixture {
     }
 
     @Test
+    void the_stamp_of_the_degradations_changes_only_with_their_rows() {
+        connectGuarded(lab);
+        StampedRows listed = new StampedRows(
+                device, Lab.process(device).database().sync().status().degradations());
+        insert(device, "secret");
+        lab.run(2_000);
+        assertThat(listed.checkedRows()).hasSize(1);
+
+        insert(device, "after");
+        lab.run(2_000);
+        listed.assertSameStamp();
+    }
+
+    @Test
     void a_refusal_holds_back_the_synced_commit_across_restarts_until_the_change_is_accepted() {
         refuseSecret();
         assertOnlySecretIsSetAside();

@@ -85,7 +85,7 @@ public final class Attachments implements SideChannel {
         this.fetches = new Fetches(inventory, published, writer, pins, checksPermissions, collector, this::delivery);
         this.delivery = new BlobDelivery(fetches, published, writer, destinations, pins);
         this.fileChecks = new FileChecks(env);
-        this.missing = new MissingBlobs(inventory, published, this::isFetching);
+        this.missing = new MissingBlobs(inventory, published, this::isFetching, fetches::stamp);
         inventory.damaged.listen((id, damage) -> {
             delivery.onDamaged(id, damage);
             fetches.onDamaged();

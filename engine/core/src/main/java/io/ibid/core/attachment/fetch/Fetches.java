@@ -24,6 +24,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -61,6 +62,7 @@ public final class Fetches {
     private final List<AttachmentPeer> peers = new ArrayList<>();
     private final SortedSet<AttachmentId> grown = new TreeSet<>();
     private final SortedSet<AttachmentId> becomingLocal = new TreeSet<>();
+    private final AtomicLong started = new AtomicLong();
     private @Nullable AutoFetch autoFetch;
     private int inFlight;
     private Assignment assignment = Assignment.IDLE;
@@ -215,7 +217,12 @@ public final class Fetches {
 
     /** Returns the running fetch, or a new one that asks no remote peer yet. */
     private Fetch start(AttachmentId id, int ttl) {
-        Fetch fetch = byId.computeIfAbsent(id, any -> new Fetch(this, id, ttl));
+        Fetch fetch = byId.get(id);
+        if (fetch == null) {
+            fetch = new Fetch(this, id, ttl);
+            byId.put(id, fetch);
+            started.incrementAndGet();
+        }
         fetch.ttl = Math.max(fetch.ttl, ttl);
         keepTicking();
         return fetch;
@@ -261,6 +268,11 @@ public final class Fetches {
     /** Any thread. */
     public boolean isRunning(AttachmentId id) {
         return byId.containsKey(id);
+    }
+
+    /** Returns a value that changes whenever a fetch starts or ends. Any thread. */
+    public Object stamp() {
+        return List.of(started.get(), byId.size());
     }
 
     @Nullable

@@ -7,7 +7,9 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.record.AttachmentId;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,7 +35,7 @@ public final class DamagedBlobs {
      */
     private final AtomicLong generation = new AtomicLong();
 
-    private BiConsumer<AttachmentId, IbidException> listener = (id, damage) -> {};
+    private final List<BiConsumer<AttachmentId, IbidException>> listeners = new ArrayList<>();
 
     DamagedBlobs(Timers timers, BlobTable table) {
         this.timers = timers;
@@ -41,12 +43,17 @@ public final class DamagedBlobs {
     }
 
     public void listen(BiConsumer<AttachmentId, IbidException> onDamaged) {
-        listener = listener.andThen(onDamaged);
+        listeners.add(onDamaged);
     }
 
     /** Returns a live view. Any thread. */
     public Set<AttachmentId> ids() {
         return Collections.unmodifiableSet(ids);
+    }
+
+    /** Returns a value that changes whenever the {@link #ids} do. Any thread. */
+    Object stamp() {
+        return List.of(generation.get(), ids.size());
     }
 
     /** Returns the callback to which a read that begins now reports damage. Any thread. */
@@ -63,7 +70,7 @@ public final class DamagedBlobs {
         BlobTable.Head head = table.head(id);
         if (head != null && head.isWhole() && !ATTACHMENT_LISTED_ROWS.isReachedBy(ids.size()) && ids.add(id)) {
             LOG.error("{}. It counts as missing until it is fetched or added again", damage.getMessage());
-            listener.accept(id, damage);
+            listeners.forEach(listener -> listener.accept(id, damage));
         }
     }
 

@@ -22,16 +22,28 @@ public final class MissingBlobs implements SystemCollection {
     private final Inventory inventory;
     private final Supplier<Published> published;
     private final Predicate<AttachmentId> isFetching;
+    private final Supplier<Object> fetchStamps;
 
-    public MissingBlobs(Inventory inventory, Supplier<Published> published, Predicate<AttachmentId> isFetching) {
+    /** @param fetchStamps returns a value that changes whenever a fetch starts or ends */
+    public MissingBlobs(
+            Inventory inventory,
+            Supplier<Published> published,
+            Predicate<AttachmentId> isFetching,
+            Supplier<Object> fetchStamps) {
         this.inventory = inventory;
         this.published = published;
         this.isFetching = isFetching;
+        this.fetchStamps = fetchStamps;
     }
 
     @Override
     public String name() {
         return "missing_attachments";
+    }
+
+    @Override
+    public Object stamp(Published now) {
+        return List.of(now.stamp(), inventory.damaged.stamp(), fetchStamps.get());
     }
 
     @Override

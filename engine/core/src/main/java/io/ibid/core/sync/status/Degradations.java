@@ -1,6 +1,7 @@
 package io.ibid.core.sync.status;
 
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.setaside.SetAsideIndex;
@@ -28,6 +29,11 @@ final class Degradations implements SystemCollection {
     @Override
     public String name() {
         return "sync_degradations";
+    }
+
+    @Override
+    public Object stamp(Published now) {
+        return index.byPeer();
     }
 
     @Override
