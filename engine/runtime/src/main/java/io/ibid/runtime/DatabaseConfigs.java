@@ -57,9 +57,13 @@ public final class DatabaseConfigs {
     }
 
     private static boolean isWellFormed(String id) {
-        return !id.isEmpty()
-                && id.length() <= ID_MAX_CHARS
-                && id.chars().allMatch(c -> c == '_' || c == '-' || c < 0x80 && Character.isLetterOrDigit(c));
+        for (int i = 0; i < id.length(); i++) {
+            char c = id.charAt(i);
+            if (c != '_' && c != '-' && (c >= 0x80 || !Character.isLetterOrDigit(c))) {
+                return false;
+            }
+        }
+        return !id.isEmpty() && id.length() <= ID_MAX_CHARS;
     }
 
     private static boolean isUuid(String id) {

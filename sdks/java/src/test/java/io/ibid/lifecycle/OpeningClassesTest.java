@@ -67,6 +67,28 @@ final class OpeningClassesTest {
                 .isEmpty();
     }
 
+    /** Each class costs about a tenth of a millisecond. Maven's jars have classes for lambdas, which do not count. */
+    @Test
+    void an_opening_and_two_statements_load_few_classes() {
+        assertThat(loaded.stream()
+                        .filter(name -> name.startsWith("io.ibid.") && !name.contains("Lambda"))
+                        .count())
+                .isLessThan(1_400);
+    }
+
+    /** Each of these takes a millisecond or more, mostly for the classes that it leads to. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "io.ibid.core.value.JsonReader",
+                "java.util.stream.LongPipeline",
+                "com.fasterxml.jackson.databind.ObjectMapper"
+            })
+    void a_costly_tool_waits_for_its_first_use(String name) throws ClassNotFoundException {
+        assertThat(loaded.stream().filter(Class.forName(name).getName()::equals))
+                .isEmpty();
+    }
+
     /** An older Java may lack the curves, which an opening then reports. */
     @Test
     @EnabledForJreRange(minVersion = 22)

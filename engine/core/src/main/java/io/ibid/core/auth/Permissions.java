@@ -23,14 +23,16 @@ import org.jspecify.annotations.Nullable;
 public final class Permissions implements DocumentAccess {
 
     /** The permissions to read and write everything, and to run remote queries. */
-    public static final Permissions ALL = parse("""
-            {"read": {"everything": true, "queriesByCollection": {}},
-             "write": {"everything": true, "queriesByCollection": {}},
-             "remoteQuery": true}
-            """);
+    public static final Permissions ALL = new Permissions(
+            Value.Struct.builder()
+                    .put("read", everything())
+                    .put("write", everything())
+                    .put("remoteQuery", Value.TRUE)
+                    .build(),
+            /* hasSets= */ false);
 
     /** The permissions that allow nothing. */
-    public static final Permissions NONE = parse(Value.Struct.EMPTY);
+    public static final Permissions NONE = new Permissions(Value.Struct.EMPTY, /* hasSets= */ false);
 
     private final Value.Struct value;
     private final Rules read;
@@ -58,6 +60,13 @@ public final class Permissions implements DocumentAccess {
         this.write = areSame ? same.write : same.write.withMembers(members);
         this.remoteQuery = same.remoteQuery;
         this.holder = holder;
+    }
+
+    private static Value everything() {
+        return Value.Struct.builder()
+                .put("everything", Value.TRUE)
+                .put("queriesByCollection", Value.Struct.EMPTY)
+                .build();
     }
 
     /**

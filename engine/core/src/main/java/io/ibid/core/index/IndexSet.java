@@ -4,7 +4,6 @@ import io.ibid.core.query.data.IndexCatalogue;
 import io.ibid.core.query.data.IndexShape;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -154,7 +153,7 @@ public final class IndexSet {
             this.awaited = awaited;
             all = shapes;
             List<IndexShape> byName = new ArrayList<>(shapes);
-            byName.sort(Comparator.comparing(IndexShape::name));
+            byName.sort((one, other) -> one.name().compareTo(other.name()));
             byName.forEach(shape -> (shape.isInverted() ? inverted : ordered)
                     .computeIfAbsent(shape.collection(), name -> new ArrayList<>())
                     .add(shape));

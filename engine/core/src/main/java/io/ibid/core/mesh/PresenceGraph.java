@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param others the peers that can be reached over links, directly or through others, ascending by key
  */
 public record PresenceGraph(boolean hasServer, List<Connection> connections, List<Member> others) {
-    static final Comparator<Member> BY_KEY = Comparator.comparing(Member::key);
+    static final Comparator<Member> BY_KEY = (one, other) -> one.key().compareTo(other.key());
 
     public PresenceGraph {
         connections = List.copyOf(connections);

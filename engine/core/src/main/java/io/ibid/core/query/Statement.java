@@ -51,6 +51,7 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -99,14 +100,17 @@ public final class Statement {
         kind = preparation.isProfiled() ? written.profiled() : written;
         innerKind = StatementKind.of(command.inner());
         forServers = preparation.isForServers();
-        int terms = program.selections().stream()
-                .mapToInt(selection -> selection.terms().size())
-                .max()
-                .orElse(1);
+        int terms = program.selections().isEmpty() ? 1 : 0;
+        for (Selection selection : program.selections()) {
+            terms = Math.max(terms, selection.terms().size());
+        }
         layout = preparation.compiler().layout(terms);
         LinkedHashMap<String, Integer> places = preparation.compiler().parameters();
         parameters = places.keySet().toArray(new String[0]);
-        parameterPlaces = places.values().stream().mapToInt(Integer::intValue).toArray();
+        parameterPlaces = new int[parameters.length];
+        for (int i = 0; i < parameters.length; i++) {
+            parameterPlaces[i] = Objects.requireNonNull(places.get(parameters[i]));
+        }
         keys = preparation.compiler().keys();
         peerFunctions = preparation.compiler().peerFunctions();
         warnings = preparation.warnings();

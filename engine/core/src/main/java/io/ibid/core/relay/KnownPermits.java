@@ -119,7 +119,8 @@ public final class KnownPermits {
                 stored.add(known);
             }
         });
-        stored.sort(Comparator.comparingLong(known -> known.permit.login().issuedAtMs()));
+        stored.sort((one, other) -> Long.compare(
+                one.permit.login().issuedAtMs(), other.permit.login().issuedAtMs()));
         for (KnownPermit known : stored) {
             markStored(known);
             put(known).forEach(dropped -> outdated.add(dropped.name()));

@@ -86,10 +86,14 @@ public final class Parameters implements Settings {
      * Returns the warnings that ALTER SYSTEM would give for these values. Throws the same errors as the constructor.
      */
     public static List<String> warnings(Value.Struct configured) {
-        return fromConfiguration(configured).entrySet().stream()
-                .map(entry -> warning(entry.getKey(), entry.getValue()))
-                .filter(Objects::nonNull)
-                .toList();
+        List<String> warnings = new ArrayList<>();
+        fromConfiguration(configured).forEach((parameter, value) -> {
+            String warning = warning(parameter, value);
+            if (warning != null) {
+                warnings.add(warning);
+            }
+        });
+        return warnings;
     }
 
     /** Validates a value, and returns it in the form in which it is kept and shown. */

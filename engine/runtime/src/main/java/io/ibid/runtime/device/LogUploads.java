@@ -10,6 +10,7 @@ import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.decision.Transaction;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Json;
@@ -108,6 +109,11 @@ public final class LogUploads {
 
     /** Adds the time of the open request to the list. */
     private void readRequest(List<Value> open) {
+        try (Published now = database.published()) {
+            if (!now.collections().contains(DocumentKey.SMALL_PEER_INFO)) {
+                return; // the statement would delay the first sync of a device that has never reported
+            }
+        }
         try (Execution report = statement(READ, Value.Struct.EMPTY).read()) {
             ResultRow row = report.next();
             if (row != null && row.value().get("asked") instanceof Value.Struct logs) {

@@ -46,7 +46,12 @@ public interface ResourceShare {
 
     /** A scheduler's permit for one statement or transaction to run. One thread at a time may use it. */
     interface Permit extends AutoCloseable {
-        Permit FREE = () -> true;
+        Permit FREE = new Permit() {
+            @Override
+            public boolean tryProceed() {
+                return true;
+            }
+        };
 
         /**
          * Returns whether the statement may run now. The statement asks before its work, and after every few rows.

@@ -41,8 +41,6 @@ final class LogFiles implements AutoCloseable {
 
     private static final String CURRENT = "ibid.log";
     private static final Pattern ROTATED = Pattern.compile("ibid-.*\\.log\\.gz");
-    private static final DateTimeFormatter STAMP =
-            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
 
     private final Path folder;
     private final Clock clock;
@@ -113,7 +111,7 @@ final class LogFiles implements AutoCloseable {
         FolderFence.check(folder);
         Path current = folder.resolve(CURRENT);
         List<Path> old = rotated();
-        Path rotated = folder.resolve("ibid-" + STAMP.format(nextStamp(old)) + ".log.gz");
+        Path rotated = folder.resolve("ibid-" + stampFormat().format(nextStamp(old)) + ".log.gz");
         try {
             try (OutputStream file = Files.newOutputStream(rotated);
                     OutputStream compressed = new GZIPOutputStream(file)) {
@@ -142,7 +140,7 @@ final class LogFiles implements AutoCloseable {
         }
         try {
             String name = String.valueOf(rotated.getLast().getFileName());
-            Instant next = Instant.from(STAMP.parse(name, new ParsePosition("ibid-".length())))
+            Instant next = Instant.from(stampFormat().parse(name, new ParsePosition("ibid-".length())))
                     .plusMillis(1);
             return next.isAfter(now) ? next : now;
         } catch (DateTimeParseException foreignFile) {
@@ -258,5 +256,10 @@ final class LogFiles implements AutoCloseable {
             }
             out = null;
         }
+    }
+
+    /** Only a rotation needs the format, whose classes would delay each opening. */
+    private static DateTimeFormatter stampFormat() {
+        return DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'").withZone(ZoneOffset.UTC);
     }
 }

@@ -71,6 +71,15 @@ public final class SystemBackports {
     }
 
     public static long nextLong(Random random, long from, long to) {
-        return random.longs(1, from, to).sum();
+        if (from >= to) {
+            throw new IllegalArgumentException("the range from " + from + " to " + to + " is empty");
+        }
+        long count = to - from; // unsigned
+        long mask = -1L >>> Long.numberOfLeadingZeros((count - 1) | 1);
+        long offset;
+        do {
+            offset = random.nextLong() & mask;
+        } while (Long.compareUnsigned(offset, count) >= 0);
+        return from + offset;
     }
 }

@@ -2,16 +2,26 @@ package io.ibid.peer.runtime;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.query.cursor.Cursors;
+import io.ibid.core.query.execution.Execution;
+import io.ibid.core.query.preparation.Preparation;
+import io.ibid.core.query.preparation.SelectPlanner;
+import io.ibid.core.query.syntax.Parser;
+import io.ibid.core.query.syntax.Printer;
 import io.ibid.core.store.change.Apply;
+import io.ibid.core.sync.receive.Receiver;
+import io.ibid.core.sync.send.Sender;
 import io.ibid.core.sync.session.Session;
+import io.ibid.core.sync.wire.LaneWriter;
 import io.ibid.peer.platform.Descriptors;
 import io.ibid.peer.platform.Threads;
 import io.ibid.runtime.Engine;
+import io.ibid.runtime.statement.StatementRun;
 import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.security.KeyFactory;
 import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
 import java.time.ZoneId;
 import java.time.zone.ZoneRules;
 import java.util.ArrayDeque;
@@ -35,6 +45,7 @@ public final class Preloading {
     private static final AtomicBoolean HAS_STARTED_OPENING = new AtomicBoolean();
     private static final AtomicBoolean HAS_STARTED_SYNC = new AtomicBoolean();
 
+    private static final List<String> ALL_PACKAGES = List.of("io.ibid.");
     private static final List<String> SYNC_PACKAGES = List.of(
             "io.ibid.core.sync.",
             "io.ibid.core.channel.",
@@ -71,10 +82,21 @@ public final class Preloading {
         }
     }
 
+    /** Loads in the order in which an opening and its first statement need the classes. */
     static Set<Class<?>> loadForOpening() {
-        Set<Class<?>> loaded = load(List.of(Engine.class, OpenDatabase.class), List.of("io.ibid."), Preloading::parts);
+        long unusedNumber = new SecureRandom().nextLong(); // loads the provider of random numbers and hashes
+        Set<Class<?>> loaded = load(List.of(Engine.class, OpenDatabase.class), ALL_PACKAGES, Preloading::parts);
         // The first line of the log needs the file of time zones, and may report that no descriptor is left.
         ZoneRules unused = ZoneId.systemDefault().getRules();
+        List<Class<?>> statement = List.of(
+                Parser.class,
+                Preparation.class,
+                SelectPlanner.class,
+                Printer.class,
+                StatementRun.class,
+                Execution.class,
+                Cursors.class);
+        loaded.addAll(load(statement, ALL_PACKAGES, Preloading::parts));
         return loaded;
     }
 
@@ -85,7 +107,10 @@ public final class Preloading {
         } catch (NoSuchAlgorithmException e) { // the handshake reports this
             LOG.debug("Preloading the cryptography failed: {}", e.toString());
         }
-        return load(List.of(Session.class, Apply.class), SYNC_PACKAGES, Preloading::mentioned);
+        return load(
+                List.of(Session.class, Sender.class, Receiver.class, LaneWriter.class, Apply.class),
+                SYNC_PACKAGES,
+                Preloading::fieldTypes);
     }
 
     /** Loads the classes of these packages that {@code next} leads to from the roots, and returns them. */
@@ -128,16 +153,15 @@ public final class Preloading {
         return parts;
     }
 
-    /** Returns the nested classes of a class, and the types of all its fields and methods. */
-    private static List<Class<?>> mentioned(Class<?> type) {
-        List<Class<?>> mentioned = new ArrayList<>(List.of(type.getDeclaredClasses()));
+    /**
+     * Returns the types of all fields, which include the parts that a class creates later. Half of the classes that its
+     * methods and nested classes lead to would never be used.
+     */
+    private static List<Class<?>> fieldTypes(Class<?> type) {
+        List<Class<?>> types = new ArrayList<>();
         for (Field field : type.getDeclaredFields()) {
-            mentioned.add(field.getType());
+            types.add(field.getType());
         }
-        for (Method method : type.getDeclaredMethods()) {
-            mentioned.add(method.getReturnType());
-            mentioned.addAll(List.of(method.getParameterTypes()));
-        }
-        return mentioned;
+        return types;
     }
 }

@@ -9,7 +9,7 @@ final class PreloadingTest {
     void an_opening_gets_the_parts_of_a_database_but_no_session() {
         assertThat(Preloading.loadForOpening())
                 .extracting(Class::getSimpleName)
-                .contains("Database", "WritePath", "SyncEngine", "Presence", "Transport")
+                .contains("Database", "WritePath", "SyncEngine", "Presence", "Transport", "ExpressionParser")
                 .doesNotContain("SendStream");
     }
 
@@ -17,7 +17,7 @@ final class PreloadingTest {
     void sync_gets_both_directions_of_a_session_and_the_commit_of_a_unit() {
         assertThat(Preloading.loadForSync())
                 .extracting(Class::getSimpleName)
-                .contains("SendStream", "EntryWriter", "EntryReader", "StagedBlock", "UnitApplier", "TableWriter")
-                .doesNotContain("Database");
+                .contains("SendStream", "EntryWriter", "FrameReader", "StagedBlock", "UnitApplier", "TableWriter")
+                .doesNotContain("Database", "FeedDefinition");
     }
 }

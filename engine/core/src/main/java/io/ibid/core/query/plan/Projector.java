@@ -7,7 +7,7 @@ import io.ibid.core.query.expression.Compiled;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -78,9 +78,8 @@ public sealed interface Projector {
             if (!columns.stream().allMatch(column -> column instanceof Named)) {
                 return new Columns(columns, null);
             }
-            List<Column> sorted = columns.stream()
-                    .sorted(Comparator.comparing(column -> ((Named) column).name(), ValueOrder.KEYS))
-                    .toList();
+            List<Column> sorted = new ArrayList<>(columns);
+            sorted.sort((one, other) -> ValueOrder.KEYS.compare(((Named) one).name(), ((Named) other).name()));
             String[] names = sorted.stream()
                     .map(column -> ((Named) column).name())
                     .distinct()

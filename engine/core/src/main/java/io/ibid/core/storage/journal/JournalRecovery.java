@@ -69,7 +69,9 @@ final class JournalRecovery {
         }
         recovery.collectRuns();
         recovery.isEmpty = recovery.files.isEmpty();
-        recovery.limit = recovery.runs.stream().mapToLong(Run::limit).reduce(0, Math::max);
+        for (Run run : recovery.runs) {
+            recovery.limit = Math.max(recovery.limit, run.limit());
+        }
         recovery.dropUnrecordedFiles(lengths, areLengthsComplete);
         recovery.checkLengths(lengths);
         recovery.checkBlocks();
@@ -79,7 +81,7 @@ final class JournalRecovery {
     private void collectRuns() {
         runs.clear();
         files.forEach(file -> runs.addAll(file.runs));
-        runs.sort(Comparator.comparingLong(Run::first));
+        runs.sort((one, other) -> Long.compare(one.first(), other.first()));
     }
 
     /**

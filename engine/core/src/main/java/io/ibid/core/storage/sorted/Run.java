@@ -40,7 +40,11 @@ final class Run {
             sum += table.bytes();
         }
         bytes = sum;
-        largestTableBytes = tables.stream().mapToLong(Table::bytes).reduce(0, Math::max);
+        long largest = 0;
+        for (Table table : tables) {
+            largest = Math.max(largest, table.bytes());
+        }
+        largestTableBytes = largest;
     }
 
     /** Arranges tables in few runs, in which each lies above the older ones that it overlaps. Both are oldest first. */

@@ -112,7 +112,11 @@ public final class HiddenCopies {
     }
 
     public long count() {
-        return sizes().values().stream().mapToLong(Size::documents).sum();
+        long count = 0;
+        for (Size size : sizes().values()) {
+            count += size.documents();
+        }
+        return count;
     }
 
     /** Returns the number of retained copies that are not carried. It scans the keys of those that are. */

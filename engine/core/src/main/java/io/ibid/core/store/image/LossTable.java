@@ -29,12 +29,14 @@ public final class LossTable {
     private static final int ID_BYTES = 16;
     private static final int DETAIL_CODE_POINTS_MAX = 500;
 
-    /** A full list drops delivered work before other rows, and older rows before newer ones. */
-    private static final Comparator<Value.Struct> DROPPED_FIRST = Comparator.<Value.Struct>comparingInt(
-                    row -> isDelivered(row) ? 0 : row.get("document_id").equals(Value.NULL) ? 2 : 1)
-            .thenComparingLong(row -> number(row, "time"));
-
     private LossTable() {}
+
+    /** A full list drops delivered work before other rows, and older rows before newer ones. */
+    private static Comparator<Value.Struct> droppedFirst() {
+        return Comparator.<Value.Struct>comparingInt(
+                        row -> isDelivered(row) ? 0 : row.get("document_id").equals(Value.NULL) ? 2 : 1)
+                .thenComparingLong(row -> number(row, "time"));
+    }
 
     /**
      * Returns the writes that add these losses, and keep the list within its bound. They scan the list, so add many
@@ -64,7 +66,7 @@ public final class LossTable {
         int excess = rows.size() - StoreThreshold.LOSS_ROWS.cap(rows.size());
         if (excess > 0) {
             rows.values().stream()
-                    .sorted(DROPPED_FIRST)
+                    .sorted(droppedFirst())
                     .limit(excess)
                     .forEach(row -> writes.put(id(row), removal(id(row))));
             long count = excess + (omittedBefore == null ? 0 : number(omittedBefore, COUNT));

@@ -223,11 +223,13 @@ public final class PeerRegistry {
      * for none.
      */
     public long serverHas() {
-        return byKey.values().stream()
-                .filter(PeerProgress::isServer)
-                .mapToLong(PeerProgress::deliveredUpTo)
-                .max()
-                .orElse(0);
+        long commit = 0;
+        for (PeerProgress peer : byKey.values()) {
+            if (peer.isServer()) {
+                commit = Math.max(commit, peer.deliveredUpTo());
+            }
+        }
+        return commit;
     }
 
     /** Returns the documents that each server has refused, as of now. */
@@ -255,10 +257,10 @@ public final class PeerRegistry {
 
     /** Returns whether the local wall clock is so far ahead of every remote peer's that nothing should expire by it. */
     public boolean doubtsClock() {
-        long latestRemoteMs = byKey.values().stream()
-                .mapToLong(peer -> peer.setAside().clockMs())
-                .max()
-                .orElse(0);
+        long latestRemoteMs = 0;
+        for (PeerProgress peer : byKey.values()) {
+            latestRemoteMs = Math.max(latestRemoteMs, peer.setAside().clockMs());
+        }
         return latestRemoteMs > 0
                 && StoreThreshold.CLOCK_DOUBTED_AHEAD_MS.isExceededBy(
                         env.clock().wallMs() - latestRemoteMs);
