@@ -392,6 +392,7 @@ public final class Statement {
             return execute(target.source(), arguments, limits);
         }
         Scope scope = scope(arguments, limits);
+        scope.isMutating = true;
         Target writable = access == null ? target : new RestrictedTarget(target, access, limits);
         Execution execution = execution(arguments, scope, writable::source);
         try {

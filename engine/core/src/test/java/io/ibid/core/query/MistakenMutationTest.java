@@ -81,6 +81,22 @@ class MistakenMutationTest {
             EVICT FROM bills b WHERE NOT EXISTS (SELECT 1 FROM jobs j WHERE j.id = b.job)   | did you mean _id?
             DELETE FROM bills b WHERE NOT EXISTS (SELECT 1 FROM jobs j WHERE j._id = b.up)  | COLLECTION bills (up REGISTER)
             DELETE FROM bills WHERE job NOT IN (SELECT j._id FROM jobs j WHERE j.activ)     | did you mean active?
+            DELETE FROM bills WHERE type(total) != 'number'                                 | it returns 'integer' or 'float'
+            DELETE FROM bills WHERE type(total) NOT IN ('number', 'string')                 | never returns 'number'
+            EVICT FROM bills WHERE json_type(total) NOT IN ['integer']                      | it returns 'number'
+            UPDATE bills SET total = CASE type(total) WHEN 'int' THEN total ELSE 0 END      | never returns 'int'
+            INSERT INTO bills DOCUMENTS ({'_id': 'd', 'due': date_add('2026-03-15', 'day', 1)}) | without a time zone
+            INSERT INTO bills DOCUMENTS ({'_id': concat('bill-', :numbers[0])})             | the write would lack this value
+            INSERT INTO bills DOCUMENTS ({'_id': 'd', 'pair': [1, :five + 1]})              | the write would lack this value
+            INSERT INTO bin SELECT _id, date_add(:five, 'day', 1) AS due FROM bills         | the write would lack this value
+            UPDATE bills SET sent = date_add('2026-03-15', 'day', 1)                        | without a time zone
+            UPDATE bills SET sent = concat(upper(5), :five)                                 | upper got a value of the wrong type
+            UPDATE bills SET lines = array_append(lines, {'_id': 'z', 'n': :five * 2}) WHERE _id = 'a' | the write would lack this value
+            UPDATE bills APPLY CHANGES FROM {'total': 40} TO {'total': :five + 1} WHERE _id = 'a' | the write would lack this value
+            DELETE FROM bills WHERE NOT MATCH(owner, '(((((((((bob)))))))))')               | Divide the search query
+            /*+ {"#restart_counter": true} */ INSERT INTO bills DOCUMENTS ({'_id': 'd'})    | did you mean '#restart_counters'?
+            DELETE FROM bills b WHERE NOT EXISTS (SELECT 1 FROM jobs j WHERE jobs._id = b.job) | jobs
+            DELETE FROM bills b WHERE NOT EXISTS (SELECT 1 FROM jobs j WHERE j._id = bills.job) | bills
             """)
     void a_mistake_fails_with_its_remedy(String statement, String remedy) {
         String before = dql.run("SELECT * FROM bills");
@@ -119,6 +135,10 @@ class MistakenMutationTest {
             DELETE FROM COLLECTION bills (ownr REGISTER) WHERE ownr IS MISSING              | abc
             DELETE FROM bills b WHERE NOT EXISTS (SELECT 1 FROM jobs j WHERE j._id = b.job AND j.hidden IS MISSING) | b
             INSERT INTO bin SELECT * FROM bills b WHERE NOT EXISTS (SELECT 1 FROM bin WHERE bin._id = b._id) | abc
+            DELETE FROM bills WHERE type(tip) NOT IN ('number', 'integer', 'float')         | ac
+            INSERT INTO bills DOCUMENTS ({'_id': 'd', 'n': ifmissing(:five + 1, MISSING)})  | d
+            INSERT INTO bills DOCUMENTS ({'_id': 'd', 'n': ifmissing(upper(5), 0), 'm': :keep[7]}) | d
+            UPDATE bills SET later = date_add(due, 'day', 1)                                | abc
             """)
     void a_correct_statement_works(String statement, String ids) {
         assertThat(dql.run(statement, ARGUMENTS).replaceAll("\\W", "")).isEqualTo(ids);

@@ -45,7 +45,7 @@ public class MutationOracleTest {
     /** The mistakes that the reference does not look for. {@link MistakenMutationTest} has their rules. */
     static final Pattern MISTAKE = Pattern.compile("a missing field is not NULL|so this list excludes nothing"
             + "|would remove (an element of|\\S*[.\\[])|because an operand is NULL|would hide|would start from 0"
-            + "|the field of that name holds no string|key of an object must be a string");
+            + "|the field of that name holds no string|key of an object must be a string|would lack this value");
 
     private final Coverage coverage = new Coverage();
     private int changed;

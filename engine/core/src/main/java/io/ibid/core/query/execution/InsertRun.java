@@ -3,6 +3,7 @@ package io.ibid.core.query.execution;
 import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 import static io.ibid.core.query.preparation.WriteCheck.shown;
 
+import io.ibid.core.query.expression.Omissions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.access.Selection;
@@ -60,7 +61,7 @@ final class InsertRun {
         for (Compiled document : insert.documents()) {
             losses.beginValue();
             Value value = document.evaluate(scope);
-            if (losses.hasOmissions() && !LostValues.asksForRemoval(document.expression())) {
+            if (losses.hasOmissions() && !Omissions.areAskedFor(document.expression())) {
                 requireNothingLost(value, document.at());
             }
             writes.submit(() -> addAll(value, document.at()), () -> Sizes.of(value));

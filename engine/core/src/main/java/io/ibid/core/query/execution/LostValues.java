@@ -46,18 +46,11 @@ final class LostValues {
         return !omissions.isEmpty();
     }
 
-    static boolean asksForRemoval(Expression operand) {
-        return Trees.any(
-                operand,
-                node -> (node instanceof Expression.Literal literal && Truth.isMissing(literal.value()))
-                        || (node instanceof Expression.Call call && call.name().equals("missingif")));
-    }
-
     /** Checks the value that a SET has computed since {@link #beginValue}. */
     void checkAssignment(Path path, Expression operand, Value value, Supplier<@Nullable Row> document) {
         boolean isLostToNull = Truth.isNull(value) && calculatesWith(operand, path);
         boolean mayLose = Truth.isMissing(value) || isLostToNull || !omissions.isEmpty();
-        Row row = mayLose && !asksForRemoval(operand) ? document.get() : null;
+        Row row = mayLose && !Omissions.areAskedFor(operand) ? document.get() : null;
         if (row == null) {
             return;
         }

@@ -44,6 +44,7 @@ public final class Compiler {
 
     private boolean quiet;
     private boolean isWriting;
+    private boolean isStoring;
     private boolean hasVolatileCall;
     private boolean isAfterSave;
     private int variables;
@@ -262,6 +263,28 @@ public final class Compiler {
                 || (expression instanceof Expression.Call call && call.name().equalsIgnoreCase("regexp_like"));
     }
 
+    /**
+     * Compiles an expression whose value a mutation stores. See {@link GivenValue}.
+     *
+     * @param isDocument whether the value is a whole document, whose absence has an error of its own
+     */
+    public Evaluator compileStored(Expression expression, boolean isDocument) {
+        isStoring = true;
+        Evaluator evaluator = isDocument ? compile(expression) : compilePart(expression);
+        isStoring = false;
+        return evaluator;
+    }
+
+    /** Compiles an element of an array, or the value of an object's field. */
+    Evaluator compilePart(Expression expression) {
+        if (!isStoring || !GivenValue.isCalculated(expression)) {
+            return compile(expression);
+        }
+        constants.lastMisuse = null;
+        Evaluator evaluator = compile(expression);
+        return new GivenValue(evaluator, constants.lastMisuse, text, expression.at());
+    }
+
     /** Compiles an expression that has been compiled before, without repeating its warnings. */
     public Evaluator compileWithoutWarnings(Expression expression) {
         quiet = true;
@@ -328,7 +351,7 @@ public final class Compiler {
                 Evaluator operand = compile(negation.operand());
                 yield scope -> {
                     Value value = operand.evaluate(scope);
-                    return Truth.isAbsent(value) ? value : Arithmetic.negate(value);
+                    return Truth.isAbsent(value) ? value : scope.calculated(Arithmetic.negate(value));
                 };
             }
             case Expression.Not not -> {

@@ -61,7 +61,7 @@ final class LoopCompiler {
     }
 
     Evaluator arrayLiteral(Expression.ArrayLiteral array) {
-        List<Evaluator> elements = compiler.compileAll(array.elements());
+        List<Evaluator> elements = array.elements().stream().map(compiler::compilePart).toList();
         return scope -> {
             List<Value> values = new ArrayList<>(elements.size());
             for (Evaluator element : elements) {
@@ -80,7 +80,7 @@ final class LoopCompiler {
         List<Evaluator> values = new ArrayList<>();
         for (Expression.Pair pair : sorted(object.pairs())) {
             keys.add(key(pair.key()));
-            values.add(compiler.compile(pair.value()));
+            values.add(compiler.compilePart(pair.value()));
         }
         return scope -> {
             Value.Struct.Builder builder = Value.Struct.builder();

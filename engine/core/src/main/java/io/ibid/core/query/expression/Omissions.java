@@ -1,5 +1,8 @@
 package io.ibid.core.query.expression;
 
+import io.ibid.core.query.syntax.Trees;
+import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.query.function.Truth;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -8,6 +11,14 @@ public final class Omissions {
     private final Set<String> keys = new TreeSet<>();
     private boolean hasElement;
     private boolean hasNull;
+
+    /** Returns whether an expression spells out MISSING, and so means to leave a value out. */
+    public static boolean areAskedFor(Expression operand) {
+        return Trees.any(
+                operand,
+                node -> (node instanceof Expression.Literal literal && Truth.isMissing(literal.value()))
+                        || (node instanceof Expression.Call call && call.name().equals("missingif")));
+    }
 
     void addKey(String key) {
         keys.add(key);

@@ -114,7 +114,7 @@ public final class OperatorCompiler {
             if (Truth.isMissing(x) || Truth.isMissing(y)) {
                 return Value.MISSING;
             }
-            return Truth.isNull(x) || Truth.isNull(y) ? Value.NULL : operation.apply(x, y);
+            return Truth.isNull(x) || Truth.isNull(y) ? Value.NULL : scope.calculated(operation.apply(x, y));
         };
     }
 

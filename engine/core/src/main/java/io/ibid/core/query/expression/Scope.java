@@ -1,5 +1,7 @@
 package io.ibid.core.query.expression;
 
+import io.ibid.core.error.IbidException;
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.data.MisfitListener;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
@@ -84,6 +86,13 @@ public final class Scope implements Invocation, MisfitListener {
     /** Null unless a mutation writes the values that are computed. */
     public @Nullable Omissions omissions;
 
+    /** Whether the execution is that of a mutation, which must not act on a part of a search query. */
+    public boolean isMutating;
+
+    /** The latest operand that a function or an operator could not use, as a clause for a message. */
+    @Nullable
+    String lastMisuse;
+
     /** The keys of the current group, if the statement groups. */
     public Value[] groupKeys = NONE;
 
@@ -122,6 +131,7 @@ public final class Scope implements Invocation, MisfitListener {
         nested.warnings = warnings();
         nested.subqueries = subqueries;
         nested.unsaved = unsaved;
+        nested.isMutating = isMutating;
         return nested;
     }
 
@@ -362,7 +372,14 @@ public final class Scope implements Invocation, MisfitListener {
             searches = new LinkedHashMap<>();
         }
         SearchQuery search = SearchQuery.parse(query);
-        search.warnings().forEach(warning -> warnings().add(warning));
+        for (String ignored : search.warnings()) {
+            if (isMutating) {
+                throw new IbidException(
+                        ErrorCode.QUERY_EVALUATION,
+                        ignored + ", so this mutation would choose other documents. Divide the search query");
+            }
+            warnings().add(ignored);
+        }
         matcher = new SearchMatcher(search, limits::check);
         searches.put(query, matcher);
         return matcher;
@@ -375,13 +392,25 @@ public final class Scope implements Invocation, MisfitListener {
 
     @Override
     public Value wrongType(String function) {
-        warnings().count(function + " got a value of the wrong type and returned MISSING");
-        return Value.MISSING;
+        return misused(function + " got a value of the wrong type and returned MISSING");
     }
 
     @Override
     public Value zonelessDate(String function) {
-        warnings().count(function + " got a date without a time zone and returned MISSING");
+        return misused(function + " got a date without a time zone and returned MISSING");
+    }
+
+    /** Returns the result of arithmetic on operands that are neither NULL nor MISSING. */
+    Value calculated(Value result) {
+        if (result instanceof Value.Missing) {
+            lastMisuse = "an arithmetic operator got a value of the wrong type and returned MISSING";
+        }
+        return result;
+    }
+
+    private Value misused(String misuse) {
+        lastMisuse = misuse;
+        warnings().count(misuse);
         return Value.MISSING;
     }
 }

@@ -147,18 +147,27 @@ public final class Binder {
                 yield Trees.mapChildren(object, this::bind);
             }
             case Expression.Operation operation -> {
-                warnAboutComparison(operation);
+                checkComparison(operation);
                 yield Trees.mapChildren(operation, this::bind);
             }
             case Expression.IsNull test -> nullTest(test);
             case Expression.InList in -> {
                 preparation.addArrayArguments(ArrayArgument.ofList(in.elements()));
+                TypeTests.check(in.operand(), in.elements(), preparation);
                 yield Trees.mapChildren(in, this::bind);
             }
             case Expression.InArray in
             when in.array() instanceof Expression.ArrayLiteral list -> {
                 preparation.addArrayArguments(ArrayArgument.ofList(list.elements()));
+                TypeTests.check(in.operand(), list.elements(), preparation);
                 yield Trees.mapChildren(in, this::bind);
+            }
+            case Expression.Case choice -> {
+                if (choice.subject() != null) {
+                    List<Expression> names = choice.branches().stream().map(Expression.When::condition).toList();
+                    TypeTests.check(choice.subject(), names, preparation);
+                }
+                yield Trees.mapChildren(choice, this::bind);
             }
             default -> Trees.mapChildren(expression, this::bind);
         };
@@ -464,7 +473,7 @@ public final class Binder {
         }
     }
 
-    private void warnAboutComparison(Expression.Operation operation) {
+    private void checkComparison(Expression.Operation operation) {
         if (!operation.operator().isComparison()) {
             return;
         }
@@ -476,16 +485,10 @@ public final class Binder {
                 && kindOf(a.value()) * kindOf(b.value()) != 0) {
             preparation.warnings().add("comparing values of different types gives MISSING");
         }
-        if (operation.operator() == Operator.EQUAL && (isTypeTest(left, right) || isTypeTest(right, left))) {
-            preparation.warnings().add("type() never returns 'number'; it returns 'integer' or 'float'");
+        if (operation.operator() == Operator.EQUAL || operation.operator() == Operator.NOT_EQUAL) {
+            TypeTests.check(left, List.of(right), preparation);
+            TypeTests.check(right, List.of(left), preparation);
         }
-    }
-
-    private static boolean isTypeTest(Expression call, Expression literal) {
-        return call instanceof Expression.Call function
-                && function.name().equalsIgnoreCase("type")
-                && literal instanceof Expression.Literal(int at, Value value)
-                && value.equals(Value.of("number"));
     }
 
     /**

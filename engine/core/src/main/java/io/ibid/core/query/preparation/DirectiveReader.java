@@ -35,6 +35,8 @@ public final class DirectiveReader {
             "#profile",
             "#restart_counters",
             "#undeclared");
+    private static final List<String> CHANGING_RESULTS =
+            List.of("#discard_carried", "#husks", "#restart_counters", "#undeclared");
 
     private final String text;
     private final Warnings warnings;
@@ -87,7 +89,7 @@ public final class DirectiveReader {
     }
 
     /**
-     * Rejects directives that would fail every statement. Unknown directives only give warnings.
+     * Rejects directives that would fail every statement. Most unknown directives only give warnings.
      *
      * @return a warning for each unknown directive
      * @throws QueryException {@code query/evaluation}, naming the directive whose value has the wrong type
@@ -176,7 +178,7 @@ public final class DirectiveReader {
             case "#max_serial_ranges" -> ranges = number(name, value);
             case "#max_joins" -> joins = number(name, value);
             case "#index" -> indexes = names(value);
-            default -> warnings.add(NearestName.unknown("directive", name, NAMES));
+            default -> reportUnknown(name);
         }
         return new Directives(
                 scans,
@@ -192,6 +194,15 @@ public final class DirectiveReader {
                 discardCarried,
                 husks,
                 indexes);
+    }
+
+    /** An unknown directive may be a hint of Ditto's planner. But without a misspelt one of these, the result is another. */
+    private void reportUnknown(String name) {
+        String message = NearestName.unknown("directive", name, NAMES);
+        if (CHANGING_RESULTS.stream().anyMatch(known -> NearestName.isSlip(name, known))) {
+            throw error(ErrorCode.QUERY_INVALID, message);
+        }
+        warnings.add(message);
     }
 
     private boolean bool(String name, Value value) {

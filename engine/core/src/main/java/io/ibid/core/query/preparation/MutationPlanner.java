@@ -88,7 +88,7 @@ final class MutationPlanner {
         List<Compiled> documents = new ArrayList<>();
         for (Expression document : insert.documents()) {
             names(target).checkDocuments(document);
-            documents.add(preparation.compiled(binder.bindDocument(document)));
+            documents.add(preparation.storedDocument(binder.bindDocument(document)));
         }
         int nullTests = preparation.nullTestCount();
         Program.Select select = insert.select() == null ? null : SelectPlanner.plan(preparation, insert.select());
@@ -183,7 +183,7 @@ final class MutationPlanner {
         return new Program.Copies(
                 save.at(),
                 preparation.compiled(binder.bind(save.read(), "APPLY CHANGES")),
-                preparation.compiled(binder.bind(save.edited(), "APPLY CHANGES")));
+                preparation.storedDocument(binder.bind(save.edited(), "APPLY CHANGES")));
     }
 
     private void add(
@@ -260,7 +260,7 @@ final class MutationPlanner {
 
     private Compiled assigned(Expression written, Binder binder, RiskFinder finder) {
         int nullTests = preparation.nullTestCount();
-        Compiled operand = preparation.compiled(binder.bind(written, "SET"));
+        Compiled operand = preparation.storedField(binder.bind(written, "SET"));
         finder.addValue(written);
         // An author who also tests for MISSING knows the difference.
         NullTests tests = Trees.any(written, node -> node instanceof Expression.IsMissing)

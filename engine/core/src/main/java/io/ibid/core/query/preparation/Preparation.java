@@ -332,6 +332,14 @@ public final class Preparation {
         return new Compiled(bound, compiler.compile(bound));
     }
 
+    Compiled storedField(Expression bound) {
+        return new Compiled(bound, compiler.compileStored(bound, /* isDocument= */ false));
+    }
+
+    Compiled storedDocument(Expression bound) {
+        return new Compiled(bound, compiler.compileStored(bound, /* isDocument= */ true));
+    }
+
     public Plan.Bounds bounds(Command.Range range, Binder binder) {
         Expression limit = range.limit();
         Expression offset = range.offset();

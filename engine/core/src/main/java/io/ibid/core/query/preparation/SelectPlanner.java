@@ -329,8 +329,11 @@ public final class SelectPlanner {
     }
 
     private Compiled compiled(Expression bound, String errorText) {
-        Expression expression = grouping == null ? bound : grouping.rewrite(bound, errorText);
-        return new Compiled(expression, compiler.compile(expression));
+        return preparation.compiled(grouped(bound, errorText));
+    }
+
+    private Expression grouped(Expression bound, String errorText) {
+        return grouping == null ? bound : grouping.rewrite(bound, errorText);
     }
 
     private Projector projector(List<Item> items) {
@@ -350,9 +353,11 @@ public final class SelectPlanner {
         List<Projector.Column> columns = new ArrayList<>();
         for (Item item : items) {
             if (item.bound() != null) {
-                Compiled value = compiled(
+                Expression column = grouped(
                         item.bound(),
                         "Projection \"" + item.name() + "\" must depend only on group keys or aggregates");
+                boolean isInserted = preparation.isWriting() && !binder.isOfSubquery();
+                Compiled value = isInserted ? preparation.storedField(column) : preparation.compiled(column);
                 columns.add(new Projector.Named(item.name(), value));
             } else if (item.isWildcard()) {
                 columns.add(new Projector.Wildcard(
