@@ -180,6 +180,10 @@ final class ArchiveSupervisor {
         if (unwanted.isEmpty()) {
             return;
         }
+        if (failure == null) { // a server that is already running is refused again at each tick
+            // A container's clone of a whole disk has no other sign, and its next start may lack the archive.
+            stores.holdAsCopy(TimeUnit.MICROSECONDS.toMillis(session.clock().nowUs()));
+        }
         throw new IbidException(
                 ErrorCode.IO_ALREADY_EXISTS,
                 "the archive " + session.destination().location()

@@ -1,5 +1,7 @@
 package io.ibid.cluster.archive;
 
+import io.ibid.core.store.image.CopyHold;
+import io.ibid.core.storage.Batch;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,20 @@ final class OwnStores {
     void remove(DatabaseKey database) {
         if (!database.equals(mainKey)) {
             stores.remove(database);
+        }
+    }
+
+    /** Makes each database hold its destinations from its next opening, as in a folder that was copied by hand. */
+    void holdAsCopy(long nowMs) {
+        for (RecordingStorage store : stores.values()) {
+            Batch hold = store.read(snapshot -> {
+                Batch entries = new Batch();
+                CopyHold.begin(snapshot, entries, nowMs);
+                return entries;
+            });
+            if (!hold.isEmpty()) {
+                store.tryWriteOwn(hold, false);
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.ibid.core.store.image.CopyHold;
 import io.ibid.cluster.objects.store.FolderStore;
 import io.ibid.cluster.objects.store.ObjectStore;
 import io.ibid.core.attachment.store.Erasure;
@@ -691,17 +692,40 @@ final class ArchiveTest {
     }
 
     @Test
-    void an_old_copy_of_the_folder_does_not_hide_the_time_before_its_start() throws Exception {
+    void a_folder_that_its_archive_has_refused_is_held_as_a_copy() throws Exception {
         try (ArchivedServer server = serve("data")) {
             server.order(MAIN, 1);
             server.flush();
         }
+        copyDataFolder();
+        try (ArchivedServer other = serve("copy")) {
+            other.order(MAIN, 2);
+            other.flush();
+        }
+        // This folder has kept its location marker, as the clone of a whole disk does.
+        assertThat(catchThrowable(() -> serve("data"))).hasMessageContaining("has gone on without");
+        try (ArchivedServer trial = new ArchivedServer(root.resolve("data"), null, key)) {
+            assertThat(trial.database(MAIN).localState().get(CopyHold.NAMESPACE, CopyHold.UPSTREAM_SINCE_MS))
+                    .isNotNull();
+        }
+    }
+
+    private void copyDataFolder() throws IOException {
         try (Stream<Path> paths = Files.walk(root.resolve("data"))) {
             for (Path path : paths.toList()) {
                 Files.copy(
                         path, root.resolve("copy").resolve(root.resolve("data").relativize(path)));
             }
         }
+    }
+
+    @Test
+    void an_old_copy_of_the_folder_does_not_hide_the_time_before_its_start() throws Exception {
+        try (ArchivedServer server = serve("data")) {
+            server.order(MAIN, 1);
+            server.flush();
+        }
+        copyDataFolder();
         try (ArchivedServer server = serve("data")) {
             server.order(MAIN, 2);
             server.flush();
