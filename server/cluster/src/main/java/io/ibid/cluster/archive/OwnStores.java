@@ -1,7 +1,7 @@
 package io.ibid.cluster.archive;
 
-import io.ibid.core.store.image.CopyHold;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.store.image.CopyHold;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

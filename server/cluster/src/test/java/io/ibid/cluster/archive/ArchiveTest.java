@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.ibid.core.store.image.CopyHold;
 import io.ibid.cluster.objects.store.FolderStore;
 import io.ibid.cluster.objects.store.ObjectStore;
 import io.ibid.core.attachment.store.Erasure;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.image.CopyHold;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.encryption.JcaProvider;

@@ -3,7 +3,6 @@ package io.ibid.core.query.execution;
 import static io.ibid.core.error.ErrorCode.QUERY_EVALUATION;
 import static io.ibid.core.query.preparation.WriteCheck.shown;
 
-import io.ibid.core.query.expression.Omissions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.access.Selection;
@@ -13,6 +12,7 @@ import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.expression.Compiled;
+import io.ibid.core.query.expression.Omissions;
 import io.ibid.core.query.expression.Scope;
 import io.ibid.core.query.plan.Term;
 import io.ibid.core.query.preparation.Program;

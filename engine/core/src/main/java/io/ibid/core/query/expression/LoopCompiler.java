@@ -61,7 +61,8 @@ final class LoopCompiler {
     }
 
     Evaluator arrayLiteral(Expression.ArrayLiteral array) {
-        List<Evaluator> elements = array.elements().stream().map(compiler::compilePart).toList();
+        List<Evaluator> elements =
+                array.elements().stream().map(compiler::compilePart).toList();
         return scope -> {
             List<Value> values = new ArrayList<>(elements.size());
             for (Evaluator element : elements) {

@@ -1,8 +1,8 @@
 package io.ibid.core.query.expression;
 
-import io.ibid.core.query.syntax.Trees;
-import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.function.Truth;
+import io.ibid.core.query.syntax.Expression;
+import io.ibid.core.query.syntax.Trees;
 import java.util.Set;
 import java.util.TreeSet;
 

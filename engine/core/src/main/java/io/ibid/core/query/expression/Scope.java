@@ -1,7 +1,7 @@
 package io.ibid.core.query.expression;
 
-import io.ibid.core.error.IbidException;
 import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.MisfitListener;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;

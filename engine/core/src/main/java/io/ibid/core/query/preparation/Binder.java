@@ -164,7 +164,9 @@ public final class Binder {
             }
             case Expression.Case choice -> {
                 if (choice.subject() != null) {
-                    List<Expression> names = choice.branches().stream().map(Expression.When::condition).toList();
+                    List<Expression> names = choice.branches().stream()
+                            .map(Expression.When::condition)
+                            .toList();
                     TypeTests.check(choice.subject(), names, preparation);
                 }
                 yield Trees.mapChildren(choice, this::bind);

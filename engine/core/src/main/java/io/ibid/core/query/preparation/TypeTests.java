@@ -43,7 +43,8 @@ final class TypeTests {
 
     private static List<String> meant(String name, List<String> returned) {
         String start = name.toLowerCase(Locale.ROOT);
-        List<String> completed = returned.stream().filter(type -> type.startsWith(start)).toList();
+        List<String> completed =
+                returned.stream().filter(type -> type.startsWith(start)).toList();
         return switch (name) {
             case "number" -> List.of("integer", "float");
             case "integer", "float" -> List.of("number");
