@@ -31,7 +31,7 @@ for (const name of runtimes) {
       await tab.run(close);
     });
 
-    for (const release of name === 'node' ? ['0.3.0', '0.4.0'] : ['0.3.0']) {
+    for (const release of name === 'node' ? ['0.3.0', '0.4.0', '0.6.0'] : ['0.3.0']) {
       await t.test(`what ${release} has stored opens whole, and takes writes`, async () => {
         const answers = JSON.parse(readFileSync(join(FIXTURES, release, 'answers.json')));
         for (const key of [undefined, 1]) {

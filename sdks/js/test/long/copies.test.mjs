@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { readFolder, writeFolder } from '../support/fixtures.mjs';
+import { readFixture, readFolder, writeFolder } from '../support/fixtures.mjs';
 import { launch, onlyWasm, runtimes, until } from '../support/harness.mjs';
 import { awaitNames, notesOnServer, openNotes } from '../support/notes.mjs';
 import { startServer } from '../support/server.mjs';
@@ -90,3 +90,14 @@ test(
     }
   },
 );
+
+test('a new server gets the hidden copies that 0.6.0 has stored', onlyWasm('this folder'), async (t) => {
+  const [server, runtime] = [await startServer(t), await launch(t, 'node')];
+  const [tab, directory] = [await runtime.tab(), 'copies'];
+  await writeFolder(runtime, tab, directory, readFixture('0.6.0/node-copies'));
+
+  await openNotes(tab, { url: server.url, directory, token: 'ann' });
+
+  await awaitNames(tab, 'delivered,retained');
+  assert.equal((await notesOnServer(server, 'ann')).length, 2);
+});

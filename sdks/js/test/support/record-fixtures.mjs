@@ -6,7 +6,9 @@ import { gzipSync } from 'node:zlib';
 import { listApi } from './declarations.mjs';
 import { FIXTURES, readFolder, readOrders, writeFirstOrders, writeLastOrders } from './fixtures.mjs';
 import { launch, project } from './harness.mjs';
+import { openNotes } from './notes.mjs';
 import { version } from './project.mjs';
+import { startServer } from './server.mjs';
 import { close, open } from './storage.mjs';
 
 function save(name, content) {
@@ -33,4 +35,20 @@ test(`the fixtures of ${version} are recorded`, async (t) => {
     }
   }
   save('answers.json', `${JSON.stringify(answers)}\n`);
+});
+
+test(`the hidden copies of ${version} are recorded`, async (t) => {
+  const [server, runtime] = [await startServer(t), await launch(t, 'node')];
+  const [tab, directory] = [await runtime.tab(), 'node-copies'];
+  await openNotes(tab, { url: server.url, directory, token: 'ann' });
+  await tab.run(async () => {
+    await add('ann', 'delivered').then(delivered);
+    ditto.sync.stop();
+    await add('ann', 'retained');
+    await rows('EVICT FROM notes WHERE true');
+    await ditto.close();
+  });
+  for (const [file, bytes] of Object.entries(await readFolder(runtime, tab, directory))) {
+    save(`${directory}/${file}.gz`, gzipSync(bytes));
+  }
 });
