@@ -97,7 +97,7 @@ class NewCommandTest {
         Path home = Files.move(release.resolve("ibid"), release.resolve("R&D \"x\""))
                 .toRealPath();
 
-        Command.java(Main.class, "-Dibid.home=" + home)
+        Command.java(Main.class, "-XX:TieredStopAtLevel=1", "-Dibid.home=" + home)
                 .arguments("new", work, "--template=wheel")
                 .with("PATH", work)
                 .output();

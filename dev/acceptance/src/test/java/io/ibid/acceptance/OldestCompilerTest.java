@@ -33,8 +33,9 @@ class OldestCompilerTest {
         Path javac = Programs.requireJdk(21).resolve("bin/javac");
         Files.write(folder.resolve("sources"), quotedSources());
 
-        Command.of(javac, "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-proc:none", "-nowarn")
-                .arguments("-cp", CLASS_PATH, "-d", ".", "@sources")
+        Command.of(javac, "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC")
+                .arguments("-J-Xms1g", "-J-XX:ReservedCodeCacheSize=240m") // smaller ones cost several full collections
+                .arguments("-proc:none", "-nowarn", "-cp", CLASS_PATH, "-d", ".", "@sources")
                 .in(folder)
                 .output();
 

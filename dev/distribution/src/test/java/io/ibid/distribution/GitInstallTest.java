@@ -134,7 +134,7 @@ class GitInstallTest {
     }
 
     private void assertSyncs(String program) throws Exception {
-        Command serve = Command.java(Main.class)
+        Command serve = Command.java(Main.class, "-XX:TieredStopAtLevel=1")
                 .arguments("serve", "--database=notes", "--data", folder.resolve("server"))
                 .arguments("--http", address, "--dev-token", token);
         try (OpenTerminal server = OpenTerminal.of(serve, folder)) {

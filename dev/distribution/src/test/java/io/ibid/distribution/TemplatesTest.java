@@ -79,7 +79,7 @@ class TemplatesTest {
         archive.ibid(folder, "new", app, "--template", stubRelease(EXAMPLES.resolve("java")))
                 .output();
         String address = "127.0.0.1:" + Project.freePort();
-        Command tasks = Command.java("-cp", compile(app))
+        Command tasks = Command.java("-XX:TieredStopAtLevel=1", "-cp", compile(app))
                 .arguments("com.example.tasks.TasksApp", "ann")
                 .with("TASKS_SERVER", "http://" + address)
                 .with("TASKS_PROVIDER", "staff")

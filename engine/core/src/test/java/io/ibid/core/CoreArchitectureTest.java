@@ -8,6 +8,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.TestInstance;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * simulator is only worth something as long as these hold, because it replays the core and nothing else.
  */
 @Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CoreArchitectureTest {
     private static final String ROOT = "io.ibid.core.";
 
@@ -153,7 +155,8 @@ class CoreArchitectureTest {
                         "schema"));
     }
 
-    private static final JavaClasses CORE =
+    /** Not static, because the later tests of this JVM would carry its 200 MB through each full collection. */
+    private final JavaClasses core =
             new ClassFileImporter().withImportOption(MainClasses.ONLY).importPackages("io.ibid.core");
 
     static SortedSet<String> packages() {
@@ -163,7 +166,7 @@ class CoreArchitectureTest {
     @Test
     void every_package_of_the_core_has_a_rule() {
         TreeSet<String> found = new TreeSet<>();
-        for (JavaClass type : CORE) {
+        for (JavaClass type : core) {
             found.add(type.getPackageName().substring(ROOT.length()).replaceFirst("\\..*", ""));
         }
         assertThat(found).isSubsetOf(IMPORTS.keySet()).isNotEmpty();
@@ -185,7 +188,7 @@ class CoreArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(patterns).or(resideOutsideOfPackages("io.ibid..")))
                 .allowEmptyShould(true)
-                .check(CORE);
+                .check(core);
     }
 
     static SortedSet<String> packagesWithSubpackages() {
@@ -198,7 +201,7 @@ class CoreArchitectureTest {
         String parent = ROOT + name;
         List<String> subpackages = SUBPACKAGES.get(name);
         TreeSet<String> found = new TreeSet<>();
-        for (JavaClass type : CORE.that(resideInAnyPackage(parent + ".*"))) {
+        for (JavaClass type : core.that(resideInAnyPackage(parent + ".*"))) {
             found.add(type.getPackageName().substring(parent.length() + 1));
         }
         assertThat(found).containsExactlyInAnyOrderElementsOf(subpackages);
@@ -210,13 +213,13 @@ class CoreArchitectureTest {
                     .resideInAPackage(parent + "." + subpackages.get(i))
                     .should()
                     .dependOnClassesThat(resideInAnyPackage(before.toArray(String[]::new)))
-                    .check(CORE);
+                    .check(core);
         }
     }
 
     @Test
     void packages_have_no_cycles() {
-        slices().matching("io.ibid.core.(*)..").should().beFreeOfCycles().check(CORE);
+        slices().matching("io.ibid.core.(*)..").should().beFreeOfCycles().check(core);
     }
 
     @Test
@@ -225,23 +228,23 @@ class CoreArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat(resideInAnyPackage(
                         "io.ibid.core..", "java..", "org.slf4j..", "ibid.shaded.re2j..", "org.jspecify.annotations.."))
-                .check(CORE);
+                .check(core);
     }
 
     @Test
     void the_core_has_no_sockets_files_threads_locks_or_timers() {
-        NO_EFFECTS.check(CORE);
-        NO_LOCKING.check(CORE);
+        NO_EFFECTS.check(core);
+        NO_LOCKING.check(core);
     }
 
     @Test
     void the_core_reads_no_clock_draws_no_random_number_and_iterates_nothing_in_salted_order() {
-        NOTHING_UNREPEATABLE.check(CORE);
+        NOTHING_UNREPEATABLE.check(core);
     }
 
     @Test
     void apply_reaches_neither_clock_nor_randomness() {
-        APPLY_IS_PURE.check(CORE);
+        APPLY_IS_PURE.check(core);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.ibid.peer;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import org.junit.jupiter.api.TestInstance;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** The peer executes the core's decisions. Each effect has one package, and no lower package knows the public API. */
 @Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PeerArchitectureTest {
     private static final Pattern SOCKETS =
             Pattern.compile("java\\.net\\.(http\\..*|.*Socket(?!Address).*|HttpURLConnection)"
@@ -35,7 +37,8 @@ class PeerArchitectureTest {
     private static final DescribedPredicate<JavaClass> RADIO_SPI = JavaClass.Predicates.belongToAnyOf(
             DittoRadio.class, DittoByteStream.class, DittoAdvertisementPower.class, DittoAdvertisementFrequency.class);
 
-    private static final JavaClasses IBID = new ClassFileImporter()
+    /** Not static, so that the later tests of this JVM have its memory. */
+    private final JavaClasses classes = new ClassFileImporter()
             .withImportOption(location -> !location.contains("/test-classes/") && !location.contains("/testkit/"))
             .importLocations(Locations.ofPackage("io.ibid").stream()
                     .map(location -> Location.of(UnloweredJars.of(location.asURI())))
@@ -49,7 +52,7 @@ class PeerArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("org.rocksdb..")
-                .check(IBID);
+                .check(classes);
     }
 
     @Test
@@ -60,7 +63,7 @@ class PeerArchitectureTest {
                         "io.ibid.peer.transport..", "io.ibid.peer.platform", "io.ibid.peer.discovery.mdns")
                 .should()
                 .dependOnClassesThat(ARE_SOCKETS)
-                .check(IBID);
+                .check(classes);
     }
 
     /** SLF4J prints a warning when a logger is requested and the application has no provider. */
@@ -75,7 +78,7 @@ class PeerArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("org.slf4j.LoggerFactory")
-                .check(IBID);
+                .check(classes);
     }
 
     @Test
@@ -87,7 +90,7 @@ class PeerArchitectureTest {
                 .dependOnClassesThat(resideInAnyPackage(
                                 "io.ibid", "io.ibid.serialization..", "io.ibid.transports..", "io.ibid.legacy..")
                         .and(DescribedPredicate.not(RADIO_SPI)))
-                .check(IBID);
+                .check(classes);
     }
 
     /**
@@ -102,7 +105,7 @@ class PeerArchitectureTest {
                 .should()
                 .transitivelyDependOnClassesThat()
                 .belongToAnyOf(LegacyStore.class)
-                .check(IBID);
+                .check(classes);
     }
 
     @Test
@@ -113,6 +116,6 @@ class PeerArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.ibid.peer.runtime")
-                .check(IBID);
+                .check(classes);
     }
 }

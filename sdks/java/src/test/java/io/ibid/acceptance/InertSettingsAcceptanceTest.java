@@ -23,7 +23,7 @@ class InertSettingsAcceptanceTest {
 
     @Test
     void each_setting_without_effect_warns_once_and_stands_in_the_table() throws Exception {
-        String said = Command.java(InertSettingsAcceptanceTest.class)
+        String said = Command.java(InertSettingsAcceptanceTest.class, "-XX:TieredStopAtLevel=1")
                 .arguments(directory)
                 .output();
 

@@ -171,7 +171,7 @@ class LifecycleAcceptanceTest extends OneInstance {
     @Test
     @Tag("slow")
     void without_a_directory_of_its_own_a_database_lies_below_the_root_by_its_id() throws Exception {
-        String said = Command.java(LifecycleAcceptanceTest.class, "-Duser.home=" + directory)
+        String said = Command.java(LifecycleAcceptanceTest.class, "-XX:TieredStopAtLevel=1", "-Duser.home=" + directory)
                 .in(directory)
                 .output();
 

@@ -171,7 +171,7 @@ class LoggerAcceptanceTest extends OneInstance {
                 .filter(entry -> !entry.contains("logback") && !entry.contains("slf4j-jdk-platform-logging"))
                 .collect(Collectors.joining(File.pathSeparator));
         Path stderr = directory.resolve("stderr");
-        Command.java("-cp", classPath)
+        Command.java("-XX:TieredStopAtLevel=1", "-cp", classPath)
                 .arguments(LoggerAcceptanceTest.class.getName(), directory.resolve("other"))
                 .errorsTo(stderr)
                 .output();

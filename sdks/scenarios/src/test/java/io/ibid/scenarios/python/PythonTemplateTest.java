@@ -42,7 +42,7 @@ final class PythonTemplateTest {
     @BeforeAll
     static void writeAndInstall(@TempDir Path shared) throws Exception {
         app = new PythonApp(shared.resolve("my app"));
-        String printed = Command.java(Main.class, "-Dibid.home=" + Checkout.ROOT)
+        String printed = Command.java(Main.class, "-XX:TieredStopAtLevel=1", "-Dibid.home=" + Checkout.ROOT)
                 .arguments("new", app.folder(), "--template=python", "--release", PythonApp.writeRelease(shared))
                 .output();
         String installation = new GuidePage(app.folder().resolve("README.md")).script("pip install");
@@ -109,7 +109,7 @@ final class PythonTemplateTest {
     }
 
     private OpenTerminal serve() throws IOException {
-        Command serve = Command.java(Main.class)
+        Command serve = Command.java(Main.class, "-XX:TieredStopAtLevel=1")
                 .arguments("serve", "--config=server.yaml", "--http", address, "--data", folder.resolve("server"))
                 .arguments("--dev-token=PASTE_TOKEN")
                 .arguments("--auth-webhook=staff=http://127.0.0.1:"
