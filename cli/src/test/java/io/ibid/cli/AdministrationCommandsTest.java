@@ -210,7 +210,7 @@ final class AdministrationCommandsTest {
     }
 
     @Test
-    void a_database_and_its_key_are_created_used_listed_and_removed() {
+    void the_commands_manage_a_database_with_its_key() {
         assertThat(run(KEY, "databases", "create", "shop").out()).isEqualTo("created the database \"shop\"\n");
         assertThat(run(KEY, "databases", "list").out()).contains("demo", "shop", "(2 rows)");
         Result created = run(KEY, "keys", "create", "--name", "till 1", "--role", "read", "--database", "shop");

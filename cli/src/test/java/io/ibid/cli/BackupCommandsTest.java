@@ -184,7 +184,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void backups_under_load_are_balanced_and_devices_bring_back_the_rest_after_each_restore() throws Exception {
+    void a_backup_under_load_restores_a_consistent_state() throws Exception {
         Served first = new Served("data");
         for (int account = 0; account < ACCOUNTS; account++) {
             run(first.database, "INSERT INTO accounts DOCUMENTS ({'_id': " + account + "})");
@@ -307,7 +307,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void the_operator_backs_up_all_databases_with_keys_and_settings_and_an_admin_only_its_own() throws IOException {
+    void a_backup_holds_the_databases_that_its_key_administers() throws IOException {
         String admin;
         try (Served served = new Served("data")) {
             succeeded(remote(KEY, "databases", "create", "shop"));

@@ -166,7 +166,7 @@ final class BackupCredentialsTest {
     }
 
     @Test
-    void an_admins_backup_holds_no_secret_of_the_operator_and_its_feeds_say_what_they_lack() throws Exception {
+    void an_admins_backup_holds_no_secret_of_the_operator() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + silent.getLocalPort();
             String admin = adminKey("", "ann");
@@ -232,7 +232,7 @@ final class BackupCredentialsTest {
     }
 
     @Test
-    void a_restore_lists_the_keys_keeps_the_audit_log_and_voids_all_credentials_on_request() throws Exception {
+    void a_restore_voids_all_credentials_on_request() throws Exception {
         String admin = adminKey("", "ann");
         post(operator, "/api/v5/databases", "{'id':'other'}");
         adminKey("/other", "ben");

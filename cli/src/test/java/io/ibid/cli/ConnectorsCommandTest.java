@@ -245,7 +245,7 @@ final class ConnectorsCommandTest {
 
     @Test
     @Tag("slow")
-    void a_connector_is_created_halts_is_resynced_and_deleted_and_never_shows_its_password() throws Exception {
+    void a_connector_never_shows_its_password_in_its_life_cycle() throws Exception {
         Programs.require("postgres", LocalPostgres.find());
         try (LocalPostgres postgres = LocalPostgres.create("fsync=off");
                 OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(folder.resolve("demo"), "demo"));

@@ -36,7 +36,7 @@ class ReleasedInterfaceTest {
 
     @ParameterizedTest
     @FieldSource("RELEASES")
-    void every_released_command_and_flag_is_there_and_no_further_flag_is_required(String release) throws IOException {
+    void every_released_command_line_is_still_accepted(String release) throws IOException {
         List<String> current = describe(Main.commandLine());
         // A command that no longer requires any flag, or a positional parameter, still accepts every released call.
         // So does one whose flag has become repeatable, since a repetition was an error.

@@ -58,7 +58,7 @@ final class StoreChoiceTest {
     }
 
     @Test
-    void a_server_serves_an_imported_database_beside_its_own_and_a_restore_keeps_both_stores() throws IOException {
+    void a_restore_keeps_the_store_kind_of_each_database() throws IOException {
         Path data = root.resolve("data");
         Path backup = root.resolve("all.backup");
         Path restored = root.resolve("restored");

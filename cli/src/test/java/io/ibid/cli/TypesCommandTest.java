@@ -199,7 +199,7 @@ final class TypesCommandTest {
     }
 
     @Test
-    void only_the_id_and_required_fields_are_not_optional_and_a_check_narrows_nothing() {
+    void typescript_types_follow_the_declared_fields() {
         assertThat(Invocation.of("types", SHAPES, "--typescript", "--collection=work")
                         .output())
                 .contains("  _id: WorkId;", "  status: string;", "  serial?: number | bigint | null;")

@@ -34,7 +34,7 @@ class DittoExceptionTest {
 
     /** The SDKs of the native library check their errors against the same table. */
     @Test
-    void each_code_of_the_engine_keeps_its_text_and_has_the_category_and_reason_of_the_table() throws IOException {
+    void each_error_code_matches_its_row_of_the_table() throws IOException {
         List<String> rows = new ArrayList<>(List.of("code\tcategory\treason", "internal\tUnknown\tUnknown"));
         for (ErrorCode code : ErrorCode.values()) {
             DittoException exception = DittoException.of(new IbidException(code, "what is wrong"));

@@ -76,7 +76,7 @@ class DittoJoinTest {
     }
 
     @Test
-    void an_observer_of_a_join_is_notified_of_changes_in_each_of_its_collections_and_of_no_other() throws Exception {
+    void an_observer_of_a_join_follows_only_its_collections() throws Exception {
         run("CREATE INDEX by_customer ON orders (customer)");
         BlockingQueue<List<String>> seen = new LinkedBlockingQueue<>();
         BlockingQueue<DittoDiff> diffs = new LinkedBlockingQueue<>();
@@ -111,7 +111,7 @@ class DittoJoinTest {
     }
 
     @Test
-    void an_observer_of_joined_groups_is_told_of_changes_in_each_of_its_collections_and_of_no_other() throws Exception {
+    void an_observer_of_joined_groups_follows_only_their_collections() throws Exception {
         run("CREATE INDEX by_customer ON orders (customer)");
         BlockingQueue<List<String>> seen = new LinkedBlockingQueue<>();
         try (DittoStoreObserver observer = ditto.getStore()

@@ -77,7 +77,7 @@ class DittoSyncTest {
     }
 
     @Test
-    void nothing_arrives_while_sync_is_stopped_and_everything_after_it_was_started_again() throws Exception {
+    void changes_arrive_only_while_sync_runs() throws Exception {
         receiver.sync.registerSubscription("SELECT * FROM cars");
         sender.sync.start();
         receiver.sync.start();

@@ -85,7 +85,7 @@ class DittoTest {
     }
 
     @Test
-    void stages_run_in_the_order_of_their_calls_and_may_be_waited_for_inside_another_one() throws Exception {
+    void stages_run_in_the_order_of_their_calls() throws Exception {
         DittoStore store = ditto.getStore();
         List<CompletionStage<Void>> stages = new ArrayList<>();
         for (int i = 0; i < 50; i++) {

@@ -69,7 +69,7 @@ class StreamTransportTest {
     }
 
     @Test
-    void peers_sync_encrypted_through_noise_damage_and_a_restart_on_a_line_that_never_closes() throws Exception {
+    void peers_sync_over_a_noisy_line_that_never_closes() throws Exception {
         byte[] noise = new byte[50_000];
         new Random(1).nextBytes(noise);
         cable.rightward.add(noise);
@@ -130,7 +130,7 @@ class StreamTransportTest {
     }
 
     @Test
-    void a_transport_is_opened_until_it_works_and_can_be_added_and_cancelled_while_sync_runs() throws Exception {
+    void a_transport_can_be_added_while_sync_runs() throws Exception {
         Ditto left = start("left", KEY, cable::left);
         Ditto right = open("right", KEY);
         right.sync.start();

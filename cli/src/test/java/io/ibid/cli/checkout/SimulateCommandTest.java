@@ -115,7 +115,7 @@ class SimulateCommandTest {
 
     @Test
     @Tag("long")
-    void the_long_form_runs_many_seeds_and_one_run_of_many_peers_and_says_how_far_it_is() {
+    void the_long_form_reports_the_progress_of_both_its_parts() {
         assertThat(run("simulate", "--long", "--seeds", "7..9", "--peers", "2")).isZero();
         assertThat(out.toString().lines())
                 .contains("seeds 7 to 9: no violations", "one run of 2 peers that share 1000 documents")

@@ -49,7 +49,7 @@ final class BenchTest {
     }
 
     @Test
-    void documents_have_twenty_fields_and_about_400_bytes_and_are_the_same_for_the_same_seed() {
+    void a_seed_gives_the_same_documents_of_the_stated_size() {
         List<Documents.Document> documents = new Documents(3).next(200);
         assertThat(documents).isEqualTo(new Documents(3).next(200));
         assertThat(documents)

@@ -122,7 +122,7 @@ class ArchiveTest {
     }
 
     @Test
-    void ibid_lite_has_no_native_code_and_does_not_grow_by_a_quarter_without_a_decision() throws Exception {
+    void ibid_lite_stays_a_small_library_without_native_code() throws Exception {
         long releasedBytes = 7_990_719; // of 0.5.0
         long acceptedBytes = 500_000 + 800_000;
         long bytes = 0;

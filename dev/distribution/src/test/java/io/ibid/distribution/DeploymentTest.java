@@ -75,8 +75,7 @@ class DeploymentTest {
     DeploymentTest() throws IOException {}
 
     @Test
-    void the_page_leads_to_an_encrypted_server_that_a_device_logs_in_at_and_that_survives_a_lost_disk()
-            throws Exception {
+    void the_page_leads_to_a_server_that_survives_a_lost_disk() throws Exception {
         Path root = folder.resolve("root");
 
         String output = machine(numberedSteps() + LOSE_THE_DISK + restoreSteps() + FIND_THE_DISH + NEXT_BACKUP)
@@ -96,7 +95,7 @@ class DeploymentTest {
     /** Continues with the sections on a proxy and on tenants. {@code deployment-tenants.sh} has the parts that are on no page. */
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
-    void two_tenants_behind_nginx_keep_their_secrets_and_outlast_a_test_copy_and_a_lost_disk() throws Exception {
+    void two_tenants_behind_nginx_keep_their_secrets() throws Exception {
         Path nginx = Programs.require("nginx");
         Programs.require("ss");
         Programs.require("postgres", LocalPostgres.find());

@@ -33,7 +33,7 @@ class AbsenceTest extends SessionFixture {
     /** In the end, no write is missing and no deleted document has returned. */
     @Test
     @Tag("slow")
-    void a_device_that_meets_the_server_within_its_month_loses_nothing_and_resurrects_nothing() {
+    void an_absence_of_less_than_a_month_keeps_every_invariant() {
         for (long seed = 0; seed < SEEDS; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             SimulationRun.Report report = SimulationRun.run(Scenarios.plan(

@@ -56,7 +56,7 @@ class AttachmentPermissionTest {
 
     @ParameterizedTest
     @ValueSource(ints = {100, 300_000})
-    void a_colleague_gets_it_through_relays_and_passes_it_on_and_another_shop_never_hears_of_it(int length) {
+    void relays_pass_an_attachment_only_to_its_readers(int length) {
         SimulatedPeer author = shops.device(Shops.of("a"), shops.device(Permissions.ALL, server));
         SimulatedPeer colleague = shops.device(Shops.of("a"), server);
         SimulatedPeer stranger = shops.device(Shops.of("b"), server, colleague);

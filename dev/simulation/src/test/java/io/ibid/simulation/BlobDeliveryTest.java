@@ -184,7 +184,7 @@ class BlobDeliveryTest {
     }
 
     @Test
-    void an_evicted_photo_outlasts_collections_and_a_power_cut_and_goes_once_the_server_has_it() {
+    void an_evicted_photo_is_kept_until_the_server_has_it() {
         Fixture fixture = new Fixture(new Lab());
         SimulatedPeer till = fixture.device(Permissions.ALL);
         Blob photo = fixture.photos.share(till, bytes(PHOTO_BYTES));
@@ -352,7 +352,7 @@ class BlobDeliveryTest {
     }
 
     @Test
-    void a_photo_of_the_former_user_holds_back_its_own_commit_and_none_of_the_next_user() {
+    void a_photo_of_the_former_user_holds_back_only_its_own_commit() {
         Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Shops.of("north"));
         Blob photo = fixture.photos.share(till, "north/1", bytes(1_000_000));
@@ -482,7 +482,7 @@ class BlobDeliveryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"delete", "overwrite"})
-    void a_photo_arrives_although_a_change_that_is_refused_and_given_up_has_dropped_its_token(String how) {
+    void a_photo_arrives_although_a_refused_change_has_dropped_its_token(String how) {
         Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Permissions.ALL);
         Blob photo = startUpload(fixture, till, "p");
@@ -709,7 +709,7 @@ class BlobDeliveryTest {
     }
 
     @Test
-    void without_a_server_a_peer_takes_the_content_of_an_evicted_document_and_answers_for_it() {
+    void without_a_server_a_peer_takes_over_the_blob_of_an_evicted_document() {
         Fixture fixture = new Fixture();
         SimulatedPeer kitchen = fixture.device(Permissions.ALL);
         fixture.lab.subscribe(kitchen, ALL_PHOTOS);

@@ -91,7 +91,7 @@ class ChangeOfUserTest {
     }
 
     @Test
-    void a_narrower_login_fails_on_a_full_disk_and_the_next_attempt_does_not_wait_for_the_retry() {
+    void a_login_that_failed_on_a_full_disk_can_be_repeated_at_once() {
         till.disk().inject(Fault.DISK_FULL);
         logIn("ann", Shops.of("b"));
         assertThat(isInEffect()).isFalse();

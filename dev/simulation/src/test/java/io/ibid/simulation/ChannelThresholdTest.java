@@ -386,7 +386,7 @@ class ChannelThresholdTest {
                 .with(ChannelThreshold.REVOCATION_LIST_BYTES, 1_500)
                 .with(ChannelThreshold.REVOCATION_LINK_QUEUE_BYTES, 100);
         try (Tuning.Scope scope = install(tuning)) {
-            new GrantTest().peers_that_meet_late_exchange_all_revocations_up_to_the_limit();
+            new GrantTest().peers_that_connect_late_exchange_all_revocations_up_to_the_limit();
         }
     }
 

@@ -199,7 +199,7 @@ class ConnectionRuleTest {
     }
 
     @Test
-    void a_peer_that_denies_the_connection_is_retried_with_backoff_and_holds_up_no_other() {
+    void a_peer_that_denies_the_connection_is_retried_with_backoff() {
         List<SimulatedPeer> peers = mesh.peers(3, EVERYTHING);
         SimulatedPeer dialer = peers.get(0);
         SimulatedPeer denying = peers.get(1);
@@ -309,7 +309,7 @@ class ConnectionRuleTest {
     // ---- limits
 
     @Test
-    void the_seventh_learns_that_the_hub_is_at_capacity_and_retries_until_a_link_is_free() {
+    void a_spoke_retries_a_hub_at_capacity_until_a_link_is_free() {
         SimulatedPeer hub = mesh.peer(EVERYTHING);
         List<SimulatedPeer> spokes = mesh.peers(6, EVERYTHING);
         spokes.forEach(spoke -> discover(spoke, List.of(hub)));

@@ -352,7 +352,7 @@ class CustodyTest {
         fixture.disconnect(ann, server);
     }
 
-    private void bobMeetsAnnAndBreaks() {
+    private void bobConnectsToAnnAndBreaks() {
         fixture.connect(bob, ann);
         lab.run(3_000);
         bob.die(/* isPowerCut= */ true);
@@ -368,7 +368,7 @@ class CustodyTest {
     void work_is_not_given_up_together_with_an_older_change_that_it_has_overwritten(
             String change, String work, String next) {
         bobChangesADeliveredSale(change);
-        bobMeetsAnnAndBreaks();
+        bobConnectsToAnnAndBreaks();
         execute(work + (work.contains("WHERE") ? " AND" : " WHERE") + " _id = 'f1/1000'");
         switch (next) {
             case "evict" -> evict(sales(1));
@@ -387,7 +387,7 @@ class CustodyTest {
     void work_is_not_given_up_together_with_an_older_deletion_that_arrives_after_it(boolean isHidden) {
         bobChangesADeliveredSale("DELETE FROM photos WHERE true");
         execute("UPDATE photos SET note = 1 WHERE _id = 'f1/1000'");
-        bobMeetsAnnAndBreaks();
+        bobConnectsToAnnAndBreaks();
         if (isHidden) {
             logIn("cat", OTHER_CREW);
         }
@@ -397,7 +397,7 @@ class CustodyTest {
     @Test
     void later_work_is_given_up_once_the_server_has_the_overwritten_change() {
         bobChangesADeliveredSale("UPDATE photos SET text = 1");
-        bobMeetsAnnAndBreaks();
+        bobConnectsToAnnAndBreaks();
         execute("UPDATE photos SET text = 2");
         land();
         fixture.disconnect(ann, server);
@@ -703,8 +703,7 @@ class CustodyTest {
     /** Ann's sale is delivered, Cat logs in, and the server loses the sale. */
     @ParameterizedTest
     @CsvSource({"true, 0", "true, 5000", "false, 0", "false, 5000"})
-    void the_sale_of_an_earlier_user_returns_although_the_next_one_may_not_write_it_and_evicts_it(
-            boolean isNoticed, long delayMs) {
+    void a_former_users_sale_returns_although_the_next_user_evicts_it(boolean isNoticed, long delayMs) {
         land();
         PowerCutStorage backup = server.disk().copy(1);
         lab.write(ann, t -> Lab.insert(t, PHOTOS, "f1/own", "text", "of ann"));

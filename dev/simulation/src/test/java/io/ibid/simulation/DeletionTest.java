@@ -26,7 +26,7 @@ class DeletionTest extends SessionFixture {
         lab.run(100);
     }
 
-    private void deviceMeetsServer() {
+    private void deviceConnectsToServer() {
         Lab.process(device).database().sync().connect(server.address());
         lab.run(3_000);
     }
@@ -36,7 +36,7 @@ class DeletionTest extends SessionFixture {
         deviceAlone();
         lab.write(device, t -> Lab.insert(t, "cars", "c", "color", "blue"));
         lab.write(device, t -> Lab.delete(t, "cars", "c"));
-        deviceMeetsServer();
+        deviceConnectsToServer();
         assertThat(Lab.knows(friend, "cars", "c")).isTrue();
     }
 
@@ -45,7 +45,7 @@ class DeletionTest extends SessionFixture {
         deviceAlone();
         lab.write(device, t -> Lab.insert(t, "cars", "c", "color", "red"));
         lab.write(device, t -> Lab.delete(t, "cars", "c"));
-        deviceMeetsServer();
+        deviceConnectsToServer();
         assertThat(Lab.knows(server, "cars", "c")).isTrue();
         assertThat(Lab.knows(friend, "cars", "c")).isFalse();
     }
@@ -61,7 +61,7 @@ class DeletionTest extends SessionFixture {
         holder.die(false);
         lab.write(device, t -> Lab.delete(t, "cars", "c"));
         lab.write(device, t -> Lab.insert(t, "cars", "successor", "color", "blue"));
-        deviceMeetsServer();
+        deviceConnectsToServer();
         assertThat(Lab.field(friend, "cars", "successor", "color")).isEqualTo("blue");
         lab.start(holder, List.of(friend), CARS);
         for (int i = 0; i < 3_000; i++) {

@@ -76,7 +76,7 @@ class EvictionRacesTest extends SessionFixture {
 
     /** The server has only the copy, so it has no merge to send back. */
     @Test
-    void a_subscription_brings_back_a_copy_although_a_version_that_the_server_refuses_has_taken_its_place() {
+    void a_subscription_brings_back_a_copy_behind_a_refused_version() {
         Withholding acks = sendCopyOfAnEarlierEviction();
         device.jumpClock(86_400_000);
         lab.write(device, t -> Lab.insert(t, "cars", "own", "seats", 4));

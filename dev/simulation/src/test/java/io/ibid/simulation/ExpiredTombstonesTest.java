@@ -139,7 +139,7 @@ class ExpiredTombstonesTest extends SessionFixture {
     }
 
     @Test
-    void a_server_evicts_the_reports_of_devices_that_are_gone_and_gets_one_back_with_its_device() {
+    void a_server_evicts_the_report_of_a_device_until_it_returns() {
         connect();
         set(server, "tombstone_reap_batch_size", Value.of(1));
         String reports = DocumentKey.SMALL_PEER_INFO;

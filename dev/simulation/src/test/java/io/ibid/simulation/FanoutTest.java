@@ -121,7 +121,7 @@ class FanoutTest {
     }
 
     @Test
-    void devices_that_report_small_peer_info_skip_commits_too_and_get_their_own_document() {
+    void small_peer_info_is_delivered_only_to_its_own_device() {
         connectShops();
         devices.forEach(device -> Lab.process(device)
                 .database()
@@ -150,7 +150,7 @@ class FanoutTest {
     }
 
     @Test
-    void an_idle_link_carries_one_probe_of_the_server_and_its_response_in_each_interval() {
+    void an_idle_link_carries_one_probe_in_each_interval() {
         connectShops();
         lab.run(2 * KEEPALIVE_MS);
         insertOrders(1, 1_000);
@@ -200,7 +200,7 @@ class FanoutTest {
     }
 
     @Test
-    void an_unconcerned_device_has_no_backlog_and_acknowledges_the_head_with_its_next_keepalive() {
+    void an_unconcerned_device_acknowledges_the_head_with_its_keepalive() {
         connectShops();
         insertOrders(10, 5);
         assertThat(((Value.Struct) statusOf(6).get("lag")).get("documents")).isEqualTo(Value.of(0));

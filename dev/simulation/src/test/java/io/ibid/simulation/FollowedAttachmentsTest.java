@@ -122,7 +122,7 @@ class FollowedAttachmentsTest {
     }
 
     @Test
-    void the_photo_of_refused_work_is_uploaded_and_confirmed_once_the_work_is_permitted() {
+    void the_photo_of_refused_work_follows_once_the_work_is_permitted() {
         Blob blob = photos.share(device, PHOTO);
         lab.run(60_000);
         assertThat(photos.flowedBytes()).isZero();

@@ -119,7 +119,7 @@ class ForgettingTest extends SessionFixture {
 
     @Test
     @Tag("long")
-    void a_device_that_keeps_them_for_ever_does_so_until_it_meets_a_server_that_does_not() {
+    void a_device_without_a_ttl_keeps_tombstones_until_it_connects_to_a_server() {
         device = lab.peer(false);
         lab.start(device, List.of(), CARS);
         set(device, "tombstone_ttl_enabled", Value.of(false));
@@ -135,7 +135,7 @@ class ForgettingTest extends SessionFixture {
 
     @Test
     @Tag("long")
-    void a_tombstone_that_a_scope_keeps_from_the_server_is_kept_although_the_server_has_acknowledged_later_commits() {
+    void a_tombstone_withheld_by_a_scope_outlasts_later_acknowledgements() {
         connect();
         set(
                 device,

@@ -170,7 +170,7 @@ class FullDiskTest {
     @ParameterizedTest
     @EnumSource(Fault.class)
     @Tag("slow")
-    void after_a_long_failure_the_sender_knows_the_cause_and_sync_resumes_within_seconds(Fault fault) {
+    void sync_resumes_within_seconds_after_a_long_disk_failure(Fault fault) {
         start();
         server.disk().inject(fault);
         lab.write(device, transaction -> Lab.insert(transaction, "orders", "second", "n", 2));

@@ -69,7 +69,7 @@ class GiantTest extends SessionFixture {
 
     @Test
     @Tag("slow")
-    void a_document_that_is_too_large_to_be_sent_holds_up_nothing_else_and_comes_when_it_has_shrunk() {
+    void an_oversized_document_holds_up_only_itself() {
         lab.write(server, t -> Lab.insert(t, "cars", "other", "x", 2));
         lab.run(2_000);
         assertThat(Lab.field(device, "cars", "other", "x")).isEqualTo("2");

@@ -190,7 +190,7 @@ class GrantTest {
     }
 
     @Test
-    void a_refused_write_is_listed_and_kept_and_syncs_once_it_is_permitted() {
+    void a_refused_write_syncs_once_it_is_permitted() {
         SimulatedPeer device = shops.device(Shops.of("a"), server);
         shops.put(device, "b/1", "mine");
         shops.put(device, "a/1", "fine");
@@ -461,7 +461,7 @@ class GrantTest {
     }
 
     /** The caller's tuning sets the limits: the list must hold five to twenty revocations. */
-    void peers_that_meet_late_exchange_all_revocations_up_to_the_limit() {
+    void peers_that_connect_late_exchange_all_revocations_up_to_the_limit() {
         SimulatedPeer device = shops.device(Shops.of("a"));
         assertThat(shops.revoke(device, SimulatedAuthority.revoke("known to the device", 1)))
                 .isNull();

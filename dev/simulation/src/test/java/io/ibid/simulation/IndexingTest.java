@@ -210,7 +210,7 @@ class IndexingTest {
     }
 
     @Test
-    void a_dropped_index_is_cleared_away_also_after_a_power_cut_and_its_name_is_free_at_once() {
+    void a_dropped_index_is_cleared_away_after_a_power_cut() {
         create(false);
         lab.run(3_000);
         drop();

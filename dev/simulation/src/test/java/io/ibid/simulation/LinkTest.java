@@ -195,7 +195,7 @@ class LinkTest extends SessionFixture {
     }
 
     @Test
-    void a_peer_of_another_database_is_tried_less_and_less_and_both_warn_once() {
+    void a_peer_of_another_database_is_retried_with_backoff() {
         server = lab.peer(true);
         SimulatedPeer stranger = lab.peer(true, "other");
         lab.start(server, List.of());

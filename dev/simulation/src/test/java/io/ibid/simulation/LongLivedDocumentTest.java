@@ -53,7 +53,7 @@ class LongLivedDocumentTest extends SessionFixture {
     }
 
     @Test
-    void one_device_that_upserts_and_evicts_stops_adding_actors_and_bytes() {
+    void repeated_evictions_do_not_grow_a_document_without_bound() {
         cycleOneDocument(300);
     }
 

@@ -34,7 +34,7 @@ class LostCatTest extends SessionFixture {
     }
 
     @Test
-    void a_reply_never_shows_before_what_it_answers_and_concurrent_replies_in_any_order() {
+    void a_reply_never_shows_before_what_it_answers() {
         SimulatedPeer bob = friend();
         SimulatedPeer sue = friend(bob);
         SimulatedPeer alice = friend(bob);

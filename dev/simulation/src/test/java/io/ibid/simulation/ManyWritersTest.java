@@ -111,15 +111,15 @@ class ManyWritersTest extends SessionFixture {
     }
 
     @Test
-    void sixteen_peers_that_meet_receive_less_than_half_of_the_bytes_of_entries_in_full() {
-        long withBases = entryBytesOfMeeting();
+    void sixteen_peers_that_connect_receive_less_than_half_of_the_full_entries() {
+        long withBases = entryBytesOfReconnection();
         try (Tuning.Scope noBases =
                 Tuning.inForce().with(SyncThreshold.LANE_BASES_BYTES, 1).install()) {
-            assertThat(withBases).isLessThan(entryBytesOfMeeting() / 2);
+            assertThat(withBases).isLessThan(entryBytesOfReconnection() / 2);
         }
     }
 
-    private long entryBytesOfMeeting() {
+    private long entryBytesOfReconnection() {
         lab = new Lab();
         for (int i = 0; i < 16; i++) {
             SimulatedPeer peer = lab.peer(false);

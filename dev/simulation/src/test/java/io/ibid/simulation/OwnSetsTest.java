@@ -226,7 +226,7 @@ class OwnSetsTest {
     }
 
     @Test
-    void the_next_user_inherits_no_value_and_the_former_one_keeps_her_rights_for_delivery() {
+    void each_user_keeps_separate_sets() {
         startAsAnn();
         apply("a", "b");
         logIn(truncated("bob", "d"));

@@ -18,7 +18,7 @@ class PermissionTest {
 
     @Test
     @Tag("slow")
-    void what_a_peer_may_not_have_any_more_leaves_it_once_a_server_has_its_changes_and_comes_back_with_the_right() {
+    void storms_that_change_rights_keep_every_invariant() {
         SimulationRuns.inOrder(
                 0,
                 SEEDS - 1,

@@ -105,7 +105,7 @@ class PresenceTest {
     }
 
     @Test
-    void two_peers_that_meet_again_send_no_record() {
+    void two_peers_that_reconnect_send_no_record() {
         SimulatedPeer a = peer();
         SimulatedPeer b = peer(a);
         lab.run(4_000);

@@ -34,7 +34,7 @@ class RadioTest {
     }
 
     @Test
-    void a_device_with_internet_carries_the_changes_of_a_chain_whose_end_leaves_and_returns() {
+    void a_device_with_internet_carries_the_changes_of_a_radio_chain() {
         SimulatedPeer server = lab.peer(true);
         lab.start(server, List.of());
         MeshLab.database(radios.device(0, NOTES)).sync().connect(server.address());

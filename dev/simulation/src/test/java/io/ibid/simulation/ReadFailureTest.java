@@ -165,7 +165,7 @@ class ReadFailureTest extends SessionFixture {
     }
 
     @Test
-    void changes_of_user_take_effect_and_work_is_delivered_although_reads_failed_meanwhile() {
+    void failed_reads_only_delay_a_change_of_user() {
         try (Tuning.Scope scope = READS_REACH_FILES.install()) {
             Fixture fixture = new Fixture();
             device = fixture.lab.peer(false);

@@ -218,7 +218,7 @@ class ReadOnlyRelayTest {
     }
 
     @Test
-    void two_relays_that_meet_exchange_only_what_differs() {
+    void two_relays_that_connect_exchange_only_what_differs() {
         lab.recordFrames();
         lab.write(server, t -> IntStream.range(0, 50).forEach(i -> Lab.insert(t, MENU, "item" + i, "price", i)));
         SimulatedPeer one = till(server);
@@ -735,7 +735,7 @@ class ReadOnlyRelayTest {
      */
     @Test
     @Tag("slow")
-    void concurrent_writers_removals_and_restarts_leave_every_till_with_the_servers_menu() {
+    void every_till_converges_on_the_servers_menu() {
         assertThat(Warnings.of("io.ibid.core", this::writeConcurrently))
                 .noneMatch(text -> text.contains("refused") || text.contains("protocol"));
     }

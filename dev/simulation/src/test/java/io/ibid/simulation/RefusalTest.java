@@ -153,7 +153,7 @@ class RefusalTest extends SessionFixture {
         assertThat(sync.peers().all()).map(PeerProgress::syncedUpTo).containsExactly(0L);
     }
 
-    private void meetWithClockAhead(long ms) {
+    private void connectWithClockAhead(long ms) {
         server = lab.peer(true);
         device = lab.peer(false);
         device.jumpClock(ms);
@@ -164,14 +164,14 @@ class RefusalTest extends SessionFixture {
 
     @Test
     void peers_whose_clocks_are_more_than_five_minutes_apart_are_warned_at_the_handshake() {
-        meetWithClockAhead(2 * HOUR_MS);
+        connectWithClockAhead(2 * HOUR_MS);
         assertThat(lastError(server, device)).contains("clock is 120 minutes ahead of the local clock");
         assertThat(lastError(device, server)).contains("clock is 120 minutes behind the local clock");
     }
 
     @Test
     void less_than_five_minutes_are_no_reason_to_worry() {
-        meetWithClockAhead(4 * 60_000);
+        connectWithClockAhead(4 * 60_000);
         assertThat(Lab.row(server, "sync_peers", device.peerKey().toString()).get("last_error"))
                 .isEqualTo(Value.NULL);
     }

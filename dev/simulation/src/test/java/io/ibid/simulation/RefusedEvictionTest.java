@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** EVICT has retained a document, which then turns out not to sync. */
 class RefusedEvictionTest extends DegradationFixture {
     /** The device subscribes to nothing. Its remote peer may be a small peer, despite the field's name. */
-    private void meetAndPart(boolean isServer) {
+    private void syncThenDisconnect(boolean isServer) {
         server = lab.peer(isServer);
         device = lab.peer(false);
         lab.start(server, List.of(), isServer ? new String[0] : new String[] {CARS});
@@ -53,7 +53,7 @@ class RefusedEvictionTest extends DegradationFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_misdated_copy_is_listed_across_restarts_and_arrives_after_the_correction(boolean isServer) {
-        meetAndPart(isServer);
+        syncThenDisconnect(isServer);
         device.jumpClock(YEARS_MS);
         writeAndEvict("x", 1);
         goOnline();
@@ -75,7 +75,7 @@ class RefusedEvictionTest extends DegradationFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_rewrite_after_the_correction_neither_loses_the_misdated_copy_nor_loses_to_it(boolean evictsAgain) {
-        meetAndPart(true);
+        syncThenDisconnect(true);
         device.jumpClock(YEARS_MS);
         writeAndEvict("x", 1, "y", 1);
         device.jumpClock(-YEARS_MS);
@@ -91,7 +91,7 @@ class RefusedEvictionTest extends DegradationFixture {
 
     @Test
     void a_misdated_copy_that_the_next_write_has_continued_is_redated_once() {
-        meetAndPart(true);
+        syncThenDisconnect(true);
         device.jumpClock(YEARS_MS);
         IntStream.range(0, 40).forEach(i -> writeAndEvict("x", i, "y", i));
         device.jumpClock(-YEARS_MS);
@@ -104,7 +104,7 @@ class RefusedEvictionTest extends DegradationFixture {
 
     @Test
     void misdated_rewrites_of_an_earlier_epoch_are_redated() {
-        meetAndPart(true);
+        syncThenDisconnect(true);
         device.jumpClock(YEARS_MS);
         writeAndEvict("x", 1);
         writeAndEvict("x", 2);
@@ -124,7 +124,7 @@ class RefusedEvictionTest extends DegradationFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_remote_peer_whose_clock_was_behind_gets_the_copy_in_the_same_session(boolean isServer) {
-        meetAndPart(isServer);
+        syncThenDisconnect(isServer);
         writeAndEvict("x", 1);
         server.jumpClock(-YEARS_MS);
         goOnline();
@@ -139,7 +139,7 @@ class RefusedEvictionTest extends DegradationFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_copy_that_is_too_large_to_send_is_listed_until_it_is_given_up(boolean isServer) {
-        meetAndPart(isServer);
+        syncThenDisconnect(isServer);
         Value.Struct.Builder flags = Value.Struct.builder();
         IntStream.range(0, 2_000).forEach(i -> flags.put("f" + i, Value.of(true)));
         Value.Struct wide = Value.Struct.builder()

@@ -198,14 +198,14 @@ class RefusedWorkTest {
     }
 
     @Test
-    void a_late_edit_of_an_evicted_document_is_listed_without_values_and_cannot_be_accepted() {
+    void a_late_edit_of_an_evicted_document_is_unmergeable() {
         annEditsLate(() -> lab.write(server, t -> Lab.evict(t, ORDERS, "bob/1")));
         assertThat(keptValues()).doesNotContain("4111");
         assertThat(accept(onlyId())).isEqualTo(RefusalReview.Outcome.UNMERGEABLE);
     }
 
     @Test
-    void a_late_edit_of_a_document_that_was_deleted_and_inserted_again_lists_no_deleted_value() {
+    void a_late_edit_of_a_reinserted_document_lists_no_deleted_value() {
         annEditsLate(() -> {
             lab.write(server, t -> Lab.delete(t, ORDERS, "bob/1"));
             lab.write(server, t -> Lab.insert(t, ORDERS, "bob/1", "paid", 1));

@@ -199,7 +199,7 @@ class RestoredServerTest {
     }
 
     @Test
-    void a_retained_copy_is_kept_after_its_delivery_and_survives_a_power_cut_and_two_restores() {
+    void a_delivered_copy_returns_after_each_restore() {
         shop.disconnect();
         shop.finishAndEvict("2");
         shop.connect();
@@ -630,7 +630,7 @@ class RestoredServerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_stored_order_that_the_next_user_may_not_write_is_listed_and_waits_for_a_login_that_may(boolean isNoticed) {
+    void a_lost_order_waits_for_a_login_that_may_write_it(boolean isNoticed) {
         shop.finish("in the backup");
         shop.backUp();
         shop.finish("2");

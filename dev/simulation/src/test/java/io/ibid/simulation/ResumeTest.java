@@ -44,7 +44,7 @@ class ResumeTest extends SessionFixture {
     }
 
     /** Sets up two peers that have synced, and are now disconnected. */
-    private void meetAndPart(String query) {
+    private void syncThenDisconnect(String query) {
         server = lab.peer(true);
         device = lab.peer(false);
         lab.start(server, List.of());
@@ -112,7 +112,7 @@ class ResumeTest extends SessionFixture {
 
     @Test
     void an_upload_resumes_from_its_checkpoint() {
-        meetAndPart(CARS);
+        syncThenDisconnect(CARS);
         writeBacklog(device);
         transferBacklogTo(server);
         assertThat(lab.labels().stream().filter("REUSE"::equals))
@@ -123,14 +123,14 @@ class ResumeTest extends SessionFixture {
     @ParameterizedTest
     @ValueSource(strings = {CARS, OPEN_CARS})
     void catching_up_resumes(String query) {
-        meetAndPart(query);
+        syncThenDisconnect(query);
         writeBacklog(server);
         transferBacklogTo(device);
     }
 
     @Test
     void one_large_transaction_resumes() {
-        meetAndPart(CARS);
+        syncThenDisconnect(CARS);
         lab.write(
                 device,
                 t -> IntStream.range(0, DOCUMENTS)
@@ -141,7 +141,7 @@ class ResumeTest extends SessionFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void one_large_document_resumes(boolean isUpload) {
-        meetAndPart(CARS);
+        syncThenDisconnect(CARS);
         String text = text(BACKLOG_BYTES);
         SimulatedPeer receiver = isUpload ? server : device;
         lab.write(isUpload ? device : server, t -> Lab.insert(t, "cars", "large", "text", text));
@@ -152,7 +152,7 @@ class ResumeTest extends SessionFixture {
 
     @Test
     void a_large_document_resumes_although_one_of_its_fields_keeps_changing() {
-        meetAndPart(CARS);
+        syncThenDisconnect(CARS);
         String text = text(BACKLOG_BYTES);
         lab.write(device, t -> Lab.insert(t, "cars", "large", "count", 0, "text", text));
         betweenSessions = () -> lab.write(device, t -> Lab.set(t, "cars", "large", "count", random.nextInt()));
@@ -173,7 +173,7 @@ class ResumeTest extends SessionFixture {
 
     @Test
     void an_upload_of_evicted_documents_resumes() {
-        meetAndPart(CARS);
+        syncThenDisconnect(CARS);
         lab.unsubscribe(device, CARS);
         writeBacklog(device);
         evictBacklog(device);
@@ -205,7 +205,7 @@ class ResumeTest extends SessionFixture {
     @ValueSource(booleans = {true, false})
     @Tag("long")
     void many_small_documents_resume(boolean areEvicted) {
-        meetAndPart("SELECT * FROM `boats`");
+        syncThenDisconnect("SELECT * FROM `boats`");
         writeSmallDocuments(device, "c", 8_000);
         if (areEvicted) {
             lab.write(device, t -> IntStream.range(0, 8_000).forEach(i -> Lab.evict(t, "cars", "c" + i)));
@@ -249,7 +249,7 @@ class ResumeTest extends SessionFixture {
 
     @Test
     void documents_that_a_need_has_requested_resume() {
-        meetAndPart(OPEN_CARS);
+        syncThenDisconnect(OPEN_CARS);
         lab.write(
                 server,
                 t -> IntStream.range(0, DOCUMENTS)
@@ -264,7 +264,7 @@ class ResumeTest extends SessionFixture {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_backfill_resumes_although_the_receiver_keeps_evicting(boolean isBackfill) {
-        meetAndPart(isBackfill ? "SELECT * FROM `boats`" : CARS);
+        syncThenDisconnect(isBackfill ? "SELECT * FROM `boats`" : CARS);
         lab.subscribe(device, OPEN_CARS.replace("cars", isBackfill ? "cars" : "bikes"));
         writeBacklog(server);
         betweenSessions = () -> {
@@ -276,7 +276,7 @@ class ResumeTest extends SessionFixture {
 
     @Test
     void an_upload_resumes_after_the_sender_was_killed_without_notifying_the_server() {
-        meetAndPart(CARS);
+        syncThenDisconnect(CARS);
         writeBacklog(device);
         breakLink = () -> device.die(true);
         betweenSessions = () -> lab.start(device, List.of(server), CARS);
@@ -287,7 +287,7 @@ class ResumeTest extends SessionFixture {
     @Tag("slow")
     void data_that_is_spilled_to_the_scratch_storage_resumes_and_is_freed() {
         lab = Lab.slow(BYTES_PER_SECOND, 0);
-        meetAndPart(CARS);
+        syncThenDisconnect(CARS);
         String text = text(BACKLOG_BYTES / 2);
         lab.write(device, t -> Lab.insert(t, "cars", "large", "text", text));
         writeBacklog(device);
@@ -327,7 +327,7 @@ class ResumeTest extends SessionFixture {
 
     @Test
     void data_that_is_kept_for_reuse_is_dropped_when_the_staging_area_is_full() {
-        meetAndPart(CARS);
+        syncThenDisconnect(CARS);
         server.die(false);
         server.stagingBytesMax = BACKLOG_BYTES * 11 / 10;
         lab.start(server, List.of());
@@ -368,7 +368,7 @@ class ResumeTest extends SessionFixture {
 
     @Test
     void a_backfill_that_began_after_an_eviction_resumes_from_its_checkpoint() {
-        meetAndPart(CARS);
+        syncThenDisconnect(CARS);
         lab.unsubscribe(device, CARS);
         lab.write(device, t -> List.of("theirs", "own").forEach(id -> Lab.evict(t, "cars", id)));
         lab.subscribe(device, OPEN_CARS);
@@ -402,7 +402,7 @@ class ResumeTest extends SessionFixture {
 
     @Test
     void a_parked_query_offers_no_checkpoint_after_an_eviction_that_its_backfill_began_without() {
-        meetAndPart(CARS);
+        syncThenDisconnect(CARS);
         lab.unsubscribe(device, CARS);
         Lab.process(device).database().sync().connect(server.address());
         lab.run(2_000);
@@ -448,7 +448,7 @@ class ResumeTest extends SessionFixture {
 
     @Test
     void a_staged_document_that_leaves_the_query_between_two_sessions_is_not_left_behind() {
-        meetAndPart(OPEN_CARS);
+        syncThenDisconnect(OPEN_CARS);
         writeBacklog(server);
         betweenSessions = () -> {
             lab.write(server, t -> Lab.set(t, "cars", "c0", "open", 0));
@@ -460,7 +460,7 @@ class ResumeTest extends SessionFixture {
 
     @Test
     void a_checkpoint_does_not_cover_a_query_that_was_cancelled_while_the_scan_passed() {
-        meetAndPart(CARS);
+        syncThenDisconnect(CARS);
         String boats = "SELECT * FROM `boats`";
         lab.subscribe(device, boats);
         Lab.process(device).database().sync().connect(server.address());

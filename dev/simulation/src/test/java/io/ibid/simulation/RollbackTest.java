@@ -161,7 +161,7 @@ class RollbackTest extends SessionFixture {
     }
 
     @Test
-    void the_lost_history_has_reached_only_a_neighbour_that_the_device_never_meets_again() {
+    void the_lost_history_has_reached_only_a_neighbour_that_never_reconnects() {
         connect();
         open(device);
         PowerCutStorage backup = device.disk().copy(7);

@@ -56,7 +56,7 @@ class RuleTest {
 
     /** A message type that is never sent is never tested. */
     @Test
-    void scenarios_keep_every_invariant_and_with_a_few_storms_reach_every_kind_of_message() {
+    void intact_scenarios_with_a_few_storms_reach_every_kind_of_message() {
         TreeSet<String> said = new TreeSet<>();
         SimulationRuns.scenarios(1, report -> {
             assertThat(report.violation()).as(report.toString()).isNull();

@@ -115,7 +115,7 @@ class ScopeTest extends SessionFixture {
     }
 
     @Test
-    void nothing_of_what_is_kept_away_leaves_the_device_and_it_is_acknowledged_all_the_same() {
+    void a_local_write_is_acknowledged_without_leaving_the_device() {
         star();
         scope(device, "cars", SyncScope.LOCAL_PEER_ONLY);
         lab.sent.clear();

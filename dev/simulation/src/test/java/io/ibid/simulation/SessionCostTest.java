@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** The cost of a session, in bytes, round trips and waiting. */
 class SessionCostTest extends SessionFixture {
     @Test
-    void a_change_of_one_field_costs_its_value_and_at_most_64_bytes_with_its_cut_and_ack() {
+    void a_change_of_one_field_has_at_most_64_bytes_of_overhead() {
         connect();
         insertCars(device, 100);
         lab.run(1_000);

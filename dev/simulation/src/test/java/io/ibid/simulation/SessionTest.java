@@ -37,7 +37,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_peer_without_subscriptions_receives_nothing_and_still_hears_how_far_the_other_is() {
+    void a_peer_without_subscriptions_receives_only_the_progress() {
         SimulatedPeer a = lab.peer(false);
         SimulatedPeer b = lab.peer(false);
         lab.start(a, List.of());
@@ -94,7 +94,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_deletion_reaches_those_who_hold_the_document_and_those_who_take_the_whole_collection() {
+    void a_deletion_reaches_only_the_peers_that_it_concerns() {
         server = lab.peer(true);
         SimulatedPeer whole = lab.peer(false);
         SimulatedPeer part = lab.peer(false);

@@ -68,7 +68,7 @@ class ShopMeshTest {
     }
 
     @Test
-    void tills_that_start_one_by_one_find_their_shop_and_again_after_some_have_changed_shops() {
+    void tills_keep_finding_the_others_of_their_shop() {
         List<SimulatedPeer> tills = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             tills.add(till(i % 2 == 0 ? "north" : "south"));

@@ -123,7 +123,7 @@ class SlowLinkTest extends SessionFixture {
     }
 
     @Test
-    void a_half_open_link_takes_one_window_of_bulk_data_and_is_then_closed_at_both_ends() {
+    void a_half_open_link_is_closed_after_one_window_of_data() {
         connect(LinkProfile.LAN, SLOW_BYTES_PER_SECOND, 50);
         AttachmentLab.Watched fetch = fetch(300_000);
         lab.run(5_000);

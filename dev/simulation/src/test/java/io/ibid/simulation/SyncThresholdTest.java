@@ -89,8 +89,7 @@ class SyncThresholdTest extends SessionFixture {
         under(
                 production,
                 () -> new FullDiskTest()
-                        .after_a_long_failure_the_sender_knows_the_cause_and_sync_resumes_within_seconds(
-                                PowerCutStorage.Fault.DISK_FULL));
+                        .sync_resumes_within_seconds_after_a_long_disk_failure(PowerCutStorage.Fault.DISK_FULL));
         under(production.with(SyncThreshold.ID_ORDER_DOCUMENTS, 1), this::smallDocumentsStayInCommitOrder);
         under(
                 production
@@ -146,7 +145,7 @@ class SyncThresholdTest extends SessionFixture {
     }
 
     private void scenariosOfOtherTests() {
-        new LinkTest().a_peer_of_another_database_is_tried_less_and_less_and_both_warn_once();
+        new LinkTest().a_peer_of_another_database_is_retried_with_backoff();
         new RestoreTest().an_unnoticed_restore_is_proved_by_the_first_remote_peer_that_has_seen_more();
         new StagingTest().a_remote_peer_whose_changes_do_not_end_while_staging_is_full_yields_to_the_others();
         new SetAsideTest().more_refusals_than_the_list_holds_are_all_retried(true);

@@ -111,7 +111,7 @@ class TricklingLinkTest extends SessionFixture {
 
     @Test
     void a_small_catch_up_on_a_fast_link_needs_no_probe() {
-        meetAndPart(10_000_000);
+        syncThenDisconnect(10_000_000);
         insertFortyKilobytes(server, "down");
         lab.sent.clear();
         device.start(List.of(route.address()), List.of(CARS));
@@ -123,7 +123,7 @@ class TricklingLinkTest extends SessionFixture {
 
     @Test
     void a_catch_up_arrives_although_no_session_lasts_for_one_large_frame() {
-        meetAndPart(1_000);
+        syncThenDisconnect(1_000);
         insertFortyKilobytes(server, "down");
         device.start(List.of(route.address()), List.of(CARS));
         for (int i = 0; i < 12; i++) {
@@ -134,7 +134,7 @@ class TricklingLinkTest extends SessionFixture {
         assertThat(Lab.knows(device, "cars", "down19")).isTrue();
     }
 
-    private void meetAndPart(long bytesPerSecond) {
+    private void syncThenDisconnect(long bytesPerSecond) {
         prepare(LinkProfile.LAN, bytesPerSecond);
         start(CARS);
         lab.write(server, t -> Lab.insert(t, "cars", "first", "x", 0));

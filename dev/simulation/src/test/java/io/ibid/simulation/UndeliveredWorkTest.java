@@ -142,7 +142,7 @@ class UndeliveredWorkTest {
 
     @ParameterizedTest
     @CsvSource({"ann, true", "ben, true", "ben, false"})
-    void after_a_salvage_has_lost_the_users_their_work_is_hidden_from_all_and_delivered(String next, boolean isKnown) {
+    void work_whose_user_a_salvage_has_lost_is_delivered_unseen(String next, boolean isKnown) {
         annIsOffline(Permissions.ALL);
         put("a/ann", "draft");
         LoginTable.User ann = new LoginTable.User(0, "ann", Permissions.ALL.toValue(), LoginTable.LOGGED_IN);
@@ -340,7 +340,7 @@ class UndeliveredWorkTest {
      * this tombstone.
      */
     @Test
-    void a_forbidden_draft_that_is_deleted_again_holds_nothing_back_and_removes_nothing() {
+    void a_forbidden_draft_that_is_deleted_again_has_no_effect() {
         annIsOffline(READ_ONLY);
         put("a/2", "draft");
         lab.write(till, t -> Lab.delete(t, PHOTOS, "a/2"));
@@ -361,7 +361,7 @@ class UndeliveredWorkTest {
             boolean mayRead, boolean changesUser) {
         annIsOffline(Permissions.ALL);
         put("a/2", "draft");
-        SimulatedPeer neighbour = meetNeighbour();
+        SimulatedPeer neighbour = connectToNeighbour();
         lab.write(till, t -> Lab.delete(t, PHOTOS, "a/2"));
         lab.unsubscribe(till, ALL_PHOTOS);
         logIn("ann", mayRead ? READ_ONLY : Shops.of("b"));
@@ -382,7 +382,7 @@ class UndeliveredWorkTest {
     void a_forbidden_deletion_that_the_server_has_ignored_arrives_with_a_wider_login(boolean changesUser) {
         annIsOffline(Permissions.ALL);
         put("a/2", "draft");
-        SimulatedPeer neighbour = meetNeighbour();
+        SimulatedPeer neighbour = connectToNeighbour();
         lab.unsubscribe(till, ALL_PHOTOS);
         logInOffline("ann", READ_ONLY);
         lab.write(till, t -> Lab.delete(t, PHOTOS, "a/2"));
@@ -473,7 +473,7 @@ class UndeliveredWorkTest {
     }
 
     /** A neighbour gets the till's version of a/2 while the server is out of reach, and is switched off. */
-    private SimulatedPeer meetNeighbour() {
+    private SimulatedPeer connectToNeighbour() {
         SimulatedPeer neighbour = shops.device(Permissions.ALL, till);
         database().sync().disconnect(server.address());
         sync();
@@ -588,7 +588,7 @@ class UndeliveredWorkTest {
     }
 
     @Test
-    void a_document_that_is_given_up_and_written_again_in_one_transaction_has_only_the_new_change() {
+    void a_document_rewritten_after_giving_up_has_only_the_new_change() {
         annIsOffline(Permissions.ALL);
         put("a/2", "given up");
         lab.write(till, t -> Lab.evict(t, PHOTOS, "a/2"));
@@ -633,7 +633,7 @@ class UndeliveredWorkTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_narrower_login_hides_a_change_at_once_and_a_wider_one_shows_and_delivers_it(boolean deletes) {
+    void a_narrower_login_hides_a_change_until_a_wider_one(boolean deletes) {
         annIsOffline(Shops.of("a"));
         if (deletes) {
             lab.write(till, t -> Lab.delete(t, PHOTOS, "a/1"));
@@ -898,7 +898,7 @@ class UndeliveredWorkTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void without_permits_a_former_users_work_is_hidden_blocks_nothing_and_arrives_at_her_next_login(boolean evicts) {
+    void without_permits_a_former_users_work_waits_for_her_next_login(boolean evicts) {
         annIsOffline(Shops.of("a"));
         long ofAnn = put("a/2", "of ann");
         if (evicts) {
@@ -929,7 +929,7 @@ class UndeliveredWorkTest {
     }
 
     @Test
-    void a_users_stuck_work_holds_back_no_commit_of_the_users_before_and_between_her_logins() {
+    void stuck_work_holds_back_no_commit_of_another_user() {
         annIsOffline(READ_ONLY);
         logInOffline("ben", Shops.of("b"));
         long before = put("b/1", "of ben");

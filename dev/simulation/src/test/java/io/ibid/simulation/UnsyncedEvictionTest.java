@@ -179,7 +179,7 @@ class UnsyncedEvictionTest extends SessionFixture {
     }
 
     @Test
-    void an_evicted_husk_stays_hidden_until_a_subscription_selects_it_although_the_deletion_is_selected() {
+    void an_evicted_husk_stays_hidden_until_a_subscription_selects_it() {
         offlineWithAnOpenOrder(false);
         lab.write(device, t -> Lab.set(t, "orders", "a", "note", "no ice"));
         lab.write(remote, t -> Lab.delete(t, "orders", "a"));
@@ -262,7 +262,7 @@ class UnsyncedEvictionTest extends SessionFixture {
     }
 
     @Test
-    void a_device_with_a_server_passes_the_change_to_other_peers_and_waits_for_the_server() {
+    void a_copy_passed_to_a_neighbour_is_retained_for_the_server() {
         offlineWithAnOpenOrder(true);
         SimulatedPeer neighbour = lab.peer(false);
         completeAndEvict("a");
@@ -329,7 +329,7 @@ class UnsyncedEvictionTest extends SessionFixture {
     }
 
     @Test
-    void refused_copies_stay_until_they_are_given_up_and_do_not_hold_up_the_release_of_the_others() {
+    void refused_copies_do_not_hold_up_the_release_of_the_others() {
         remote = lab.peer(true);
         device = lab.peer(false);
         remote.guard(SimulatedAuthority.permit("orders", "true", "!contains(_id, 'forbidden')"));
@@ -401,7 +401,7 @@ class UnsyncedEvictionTest extends SessionFixture {
      * that it has.
      */
     @Test
-    void subscribed_documents_return_from_a_neighbour_that_took_their_copies_and_then_unsubscribed() {
+    void subscribed_documents_return_from_a_neighbour_that_unsubscribed() {
         List<String> ids = IntStream.range(0, 30).mapToObj(i -> "order-" + i).toList();
         try (Tuning.Scope scope =
                 Tuning.production().with(SyncThreshold.EVICTION_PAGE_BYTES, 100).install()) {

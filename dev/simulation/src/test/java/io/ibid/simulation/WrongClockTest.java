@@ -165,7 +165,7 @@ class WrongClockTest extends DegradationFixture {
     }
 
     @Test
-    void a_document_that_another_device_has_accepted_is_not_redated_and_syncs_when_its_time_has_come() {
+    void a_document_that_another_device_has_accepted_is_not_redated() {
         connect();
         SimulatedPeer other = lab.peer(false);
         lab.start(other, List.of(device), CARS);
@@ -208,7 +208,7 @@ class WrongClockTest extends DegradationFixture {
     }
 
     @Test
-    void a_device_whose_clock_is_behind_still_overwrites_and_later_gets_what_it_refused() {
+    void a_device_whose_clock_is_behind_converges_after_its_correction() {
         connect();
         insert(server, "old");
         lab.run(1_000);
@@ -241,7 +241,7 @@ class WrongClockTest extends DegradationFixture {
     }
 
     @Test
-    void a_document_that_both_accepted_while_both_were_ahead_can_be_overwritten_and_deleted() {
+    void a_document_from_two_fast_clocks_stays_writable() {
         connect();
         server.jumpClock(YEARS_MS);
         device.jumpClock(YEARS_MS);

@@ -144,7 +144,7 @@ class ResultReuseTest {
     }
 
     @Test
-    void a_change_to_sync_gets_storms_and_quick_dependents_and_the_next_whole_run_adds_the_rest() throws Exception {
+    void a_whole_run_adds_only_what_changed_has_left_out() throws Exception {
         checkout.git("switch", "--create", "work");
         checkout.write(SYNC, "edited");
         checkout.commit();
@@ -166,7 +166,7 @@ class ResultReuseTest {
     }
 
     @Test
-    void changed_sees_a_deletion_that_is_committed_on_main_and_needs_no_build_for_a_page() throws Exception {
+    void changed_sees_a_deleted_page_without_a_build() throws Exception {
         Files.delete(checkout.resolve("pages/page.md"));
         checkout.commit();
         assertThat(run("--changed")).containsExactly("PageTest");

@@ -85,7 +85,7 @@ class SuiteCommandTest {
     }
 
     @Test
-    void the_native_part_builds_the_image_and_runs_the_tests_of_the_library_and_its_sdks_whole() throws Exception {
+    void the_native_part_runs_the_library_tests_on_the_image() throws Exception {
         for (String test : List.of("go/Go", "jvm/Java", "js/Node", "languages/All")) {
             checkout.write("sdks/scenarios/src/test/java/io/ibid/scenarios/" + test + "Test.java", "");
         }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class LocalPostgresTest {
     @Test
-    void itKeepsItsRowsThroughAKillAndAStopAndLeavesNothingBehind() {
+    void rowsSurviveAKill() {
         Programs.require("postgres", LocalPostgres.find());
         Path folder;
         try (LocalPostgres postgres = LocalPostgres.create("max_connections=17")) {

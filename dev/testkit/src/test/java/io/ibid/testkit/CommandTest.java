@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CommandTest {
     @Test
-    void a_program_gets_its_input_and_variables_and_its_errors_can_go_apart(@TempDir Path folder) throws Exception {
+    void a_command_controls_the_streams_of_its_program(@TempDir Path folder) throws Exception {
         Command command =
                 Command.shell("cat; echo $WORD >&2; exit 3").reading("in ").with("WORD", "error");
 

@@ -38,7 +38,7 @@ class RuntimeArchitectureTest {
     }
 
     @Test
-    void the_runtime_reads_no_clock_draws_no_random_number_and_iterates_nothing_in_salted_order() {
+    void the_runtime_is_deterministic() {
         noClasses()
                 .should(accessTargetWhere(Forbidden.CALLS.onResultOf((JavaAccess<?> access) -> access.getTarget())))
                 .check(RUNTIME);

@@ -49,7 +49,7 @@ class ThreadShortageTest {
     }
 
     @Test
-    void javaWritesAndClosesAndItsSyncAndObserversResume() throws Exception {
+    void javaKeepsWorkingThroughAShortageOfThreads() throws Exception {
         int port = FreePort.choose();
         AtomicInteger observed = new AtomicInteger();
         try (Ditto till = open("till");

@@ -97,7 +97,7 @@ class DeleteStoreAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void an_open_database_and_one_of_another_id_are_refused_and_stay() {
+    void a_refused_deletion_leaves_the_database_whole() {
         assertThatThrownBy(() -> DittoFactory.deleteStore("shop", folder))
                 .isInstanceOfSatisfying(
                         DittoException.class,

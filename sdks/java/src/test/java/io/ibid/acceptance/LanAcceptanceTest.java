@@ -131,7 +131,7 @@ final class LanAcceptanceTest {
     }
 
     @Test
-    void neighbours_meet_again_after_a_restart_without_multicast() throws Exception {
+    void neighbours_reconnect_after_a_restart_without_multicast() throws Exception {
         Ditto one = start("one");
         Ditto two = start("two");
         Wait.until(() -> count(one, "orders") == 2 && count(two, "orders") == 2);

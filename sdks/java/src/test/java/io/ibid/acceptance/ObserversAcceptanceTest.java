@@ -37,7 +37,7 @@ class ObserversAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void the_first_callback_comes_by_itself_also_for_an_empty_result_and_not_on_the_callers_thread() throws Exception {
+    void an_empty_first_result_arrives_on_another_thread() throws Exception {
         BlockingQueue<Thread> threads = new LinkedBlockingQueue<>();
         ditto.store.registerObserver(ALL, result -> {
             assertThat(result.getItems()).isEmpty();
@@ -67,7 +67,7 @@ class ObserversAcceptanceTest extends OneInstance {
 
     @Test
     @Tag("slow")
-    void with_the_manual_signal_nothing_more_comes_until_it_is_given_and_twice_is_harmless() throws Exception {
+    void each_manual_signal_releases_one_result() throws Exception {
         BlockingQueue<Runnable> signals = new LinkedBlockingQueue<>();
         ditto.store.registerObserver(ALL, (result, signalNext) -> {
             result.close();
@@ -111,7 +111,7 @@ class ObserversAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void a_listener_that_throws_is_called_again_and_the_applications_handler_hears_of_it() throws Exception {
+    void each_exception_of_a_listener_reaches_the_uncaught_handler() throws Exception {
         List<Throwable> uncaught = new CopyOnWriteArrayList<>();
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> uncaught.add(failure));

@@ -143,7 +143,7 @@ class PresenceAcceptanceTest {
 
     @Test
     @Tag("slow")
-    void an_observer_is_called_soon_and_when_the_graph_changes_and_not_otherwise() throws Exception {
+    void an_observer_gets_each_new_graph_once() throws Exception {
         List<DittoPresenceGraph> graphs = new CopyOnWriteArrayList<>();
         DittoPresenceObserver observer = till.getPresence().observe(graphs::add);
         Wait.until(() -> graphs.size() == 1);
@@ -254,7 +254,7 @@ class PresenceAcceptanceTest {
     }
 
     @Test
-    void a_connection_without_a_greeting_is_not_passed_to_the_handler_and_harms_no_peer() throws Exception {
+    void a_connection_without_a_greeting_harms_no_peer() throws Exception {
         till.presence.setConnectionRequestHandler(request -> DittoConnectionRequestAuthorization.ALLOW);
         till.sync.start();
         int port = till.getTransportConfig().getListen().getTcp().getPort();

@@ -81,7 +81,7 @@ class SyncStatusAcceptanceTest {
     }
 
     @Test
-    void a_write_has_arrived_when_its_commit_id_is_synced_and_a_lost_peer_shows_without_a_timeout() throws Exception {
+    void the_status_follows_a_peer_without_waiting_for_a_timeout() throws Exception {
         ditto.sync.registerSubscription("SELECT * FROM cars");
         long commit;
         try (DittoQueryResult result = sender.store.execute("INSERT INTO cars DOCUMENTS ({'_id': 1})")) {

@@ -32,8 +32,7 @@ class UnloadingTest {
             "-XX:SoftRefLRUPolicyMSPerMB=" + (Runtime.version().feature() < 24 ? 0 : 1000);
 
     @Test
-    void the_last_close_and_a_failed_open_end_every_thread_and_let_the_class_loader_go(@TempDir Path folder)
-            throws Exception {
+    void the_class_loader_is_collected_after_the_last_close(@TempDir Path folder) throws Exception {
         String output = Command.java(
                         UnloadingTest.class, "-ea", SOFT_REFERENCES, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
                 .arguments(folder, FreePort.choose())

@@ -191,7 +191,7 @@ class CborKindsTest {
 
     @Test
     @Tag("slow")
-    void records_and_beans_become_dictionaries_and_back() throws Exception {
+    void objects_round_trip_through_dictionaries() throws Exception {
         Car car = new Car("Toyota", null, List.of("a"), new Engine(90, new byte[] {1, 2}));
         DittoCborSerializable.Dictionary value = DittoCborSerializable.from(car).asDictionary();
         assertThat(value.get("make").asString()).isEqualTo("Toyota");

@@ -56,7 +56,7 @@ final class SyncedPairTest {
     }
 
     @Test
-    void the_app_may_restart_sync_and_use_strict_mode_and_scopes(@TempDatabase(subscriptions = ALL) SyncedPair pair) {
+    void the_app_may_restart_sync_with_other_settings(@TempDatabase(subscriptions = ALL) SyncedPair pair) {
         Ditto app = pair.first();
         app.sync.stop();
         app.store.execute("ALTER SYSTEM SET dql_strict_mode = true");

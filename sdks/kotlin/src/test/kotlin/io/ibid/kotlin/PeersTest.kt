@@ -32,7 +32,7 @@ fun Ditto.listenAt(number: Int) = updateTransportConfig { config ->
 @Tag("slow")
 class PeersTest : Databases() {
     @Test
-    fun two_peers_meet_once_the_handler_allows_it() = test {
+    fun two_peers_connect_once_the_handler_allows_it() = test {
         val port = ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")).use { it.localPort }
         val denied = Job()
         ditto.listenAt(port)

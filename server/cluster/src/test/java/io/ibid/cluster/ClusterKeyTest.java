@@ -42,7 +42,7 @@ class ClusterKeyTest {
     }
 
     @Test
-    void a_message_opens_only_whole_and_with_its_key_and_purpose() {
+    void a_message_opens_only_as_it_was_sealed() {
         byte[] sealed = key.seal("topic", MESSAGE);
 
         assertThat(sealed).hasSize(MESSAGE.length + ClusterKey.SEAL_OVERHEAD).isNotEqualTo(key.seal("topic", MESSAGE));

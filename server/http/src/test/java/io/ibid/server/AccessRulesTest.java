@@ -196,8 +196,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void a_log_or_bundle_stays_withheld_when_its_token_is_copied_and_a_photo_stays_readable_when_a_report_names_it()
-            throws IOException {
+    void a_copied_token_does_not_change_who_may_read_an_attachment() throws IOException {
         ByteArrayOutputStream archive = new ByteArrayOutputStream();
         try (OutputStream out = new GZIPOutputStream(archive)) {
             out.write("a line of a log".getBytes(UTF_8));

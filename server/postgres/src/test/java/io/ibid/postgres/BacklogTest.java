@@ -25,8 +25,7 @@ class BacklogTest extends BacklogFixture {
             INSERT INTO lists VALUES (1, 'todo'); INSERT INTO items VALUES (1, 1, 1), (2, 1, 1)""";
 
     @Test
-    void an_offline_correction_beats_the_undo_of_its_rejected_write_but_no_later_write_of_the_backend()
-            throws Exception {
+    void an_offline_correction_beats_only_the_undo_of_its_rejected_write() throws Exception {
         sql("""
                 CREATE TABLE t (id int PRIMARY KEY, price int CHECK (price > 0));
                 INSERT INTO t VALUES (1, 5), (2, 5), (3, 5), (4, NULL)""");
@@ -76,8 +75,7 @@ class BacklogTest extends BacklogFixture {
 
     @Test
     @Tag("long")
-    void a_write_is_listed_if_it_loses_because_the_server_has_evicted_its_document_and_read_the_row_again()
-            throws Exception {
+    void a_write_that_loses_to_a_reread_row_is_listed() throws Exception {
         sql("CREATE TABLE t (id int PRIMARY KEY, price int, note text); INSERT INTO t VALUES (1, 5, 'a'), (2, 5, 'a')");
         connectTables("{'t':{}}");
         offline("UPDATE t SET price = 6");

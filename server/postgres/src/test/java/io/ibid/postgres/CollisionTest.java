@@ -130,7 +130,7 @@ class CollisionTest extends BacklogFixture {
     }
 
     @Test
-    void of_two_devices_that_meet_first_one_gets_the_row() throws Exception {
+    void of_two_devices_that_sync_with_each_other_first_one_gets_the_row() throws Exception {
         insertOnTwoDevices("serial");
         assertThat(rows("t")).containsExactly("(1,later,,3)");
         awaitListed("{'id':1,'s':'23505','v':{'name':'earlier','phone':'1','visits':2}}");

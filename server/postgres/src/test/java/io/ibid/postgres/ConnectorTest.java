@@ -264,7 +264,7 @@ class ConnectorTest extends ConnectorFixture {
     }
 
     @Test
-    void names_and_values_are_data_and_keep_their_types() throws Exception {
+    void names_and_values_are_never_read_as_sql() throws Exception {
         sql("CREATE TABLE things (id int PRIMARY KEY, \"a\"\"; DROP --?\" text, raw bytea, doc jsonb);"
                 + "INSERT INTO things VALUES (1, '', '\\x00ff', '{\"a\": {\"b\": 1, \"c\": 2}, \"d\": 1}')");
         connect("things");

@@ -80,7 +80,7 @@ class HostingTest extends ConnectorFixture {
     }
 
     @Test
-    void a_copy_names_the_transaction_that_it_waits_for_and_its_slot_survives_a_failover() throws Exception {
+    void a_copy_names_the_transaction_that_it_waits_for() throws Exception {
         sql(STOCK + "CREATE TABLE other (n int)");
         sql(LocalPostgres.asPlainOwner(SetupSql.of("shop", LocalPostgres.USER, List.of("stock"), List.of())));
         try (Connection open = session()) {

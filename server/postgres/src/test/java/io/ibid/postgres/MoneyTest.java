@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class MoneyTest extends ConnectorFixture {
     @Test
-    void money_computes_compares_and_sorts_and_arithmetic_never_erases_it() throws Exception {
+    void money_keeps_its_exact_value_through_arithmetic() throws Exception {
         sql("""
                 CREATE TABLE accounts (id int PRIMARY KEY, balance numeric(19,4), rate numeric);
                 INSERT INTO accounts VALUES (1, 10, 0.1), (2, 9.5, 0.1), (3, 999999999999990.9999, 0.1)""");

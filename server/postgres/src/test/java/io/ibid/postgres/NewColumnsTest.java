@@ -24,7 +24,7 @@ class NewColumnsTest extends ConnectorFixture {
     private String role = LocalPostgres.USER;
 
     @Test
-    void a_new_secret_is_held_back_until_it_is_allowed_and_no_value_of_a_device_is_lost() throws Exception {
+    void a_new_column_is_held_back_until_it_is_allowed() throws Exception {
         connectWith(OMIT);
         dql("INSERT INTO t DOCUMENTS ({'_id':2,'token':'early'})");
         awaitConfirmation();
@@ -65,8 +65,7 @@ class NewColumnsTest extends ConnectorFixture {
     @Tag("long")
     @ParameterizedTest
     @EnumSource
-    void a_column_stays_hidden_through_a_stop_renames_a_new_table_an_update_and_a_resync(Connector.Keep keep)
-            throws Exception {
+    void a_column_stays_hidden_through_changes_of_the_schema(Connector.Keep keep) throws Exception {
         connectWith(OMIT);
         connectors.close();
         sql("ALTER TABLE t ADD brief text, ADD token text; UPDATE t SET brief = pay, token = pay");

@@ -80,7 +80,7 @@ class OrphansTest extends BacklogFixture {
     }
 
     @Test
-    void children_are_rejected_with_their_parent_and_a_reference_to_the_real_row_passes() throws Exception {
+    void only_children_of_the_rejected_parent_are_rejected_with_it() throws Exception {
         connectInvoices();
         pullBob();
         offline(
@@ -111,7 +111,7 @@ class OrphansTest extends BacklogFixture {
     }
 
     @Test
-    void a_child_whose_id_has_the_parents_key_is_listed_and_leaves_the_other_child_alone() throws Exception {
+    void a_child_whose_id_has_the_parents_key_is_rejected_alone() throws Exception {
         connectLines();
         offline(ANN, line(1));
         sql(BOB + "; INSERT INTO lines VALUES (2, 1, 'cake'), (2, 2, 'cake'), (2, 3, 'tea')");

@@ -42,7 +42,7 @@ class RetriesTest extends ConnectorFixture {
     }
 
     @Test
-    void the_operator_retries_an_insert_a_deletion_and_an_update_whose_row_a_cascade_has_removed() throws Exception {
+    void the_operator_retries_each_kind_of_rejected_write() throws Exception {
         sql("""
                 CREATE TABLE lists (id int PRIMARY KEY);
                 CREATE TABLE items (id int PRIMARY KEY, list int REFERENCES lists ON DELETE CASCADE, n int CHECK (n > 0), note text);

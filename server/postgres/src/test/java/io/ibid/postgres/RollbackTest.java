@@ -567,7 +567,7 @@ class RollbackTest extends BacklogFixture {
     }
 
     @Test
-    void no_retry_reverts_what_the_backend_has_written_between_a_rollback_and_its_resync() throws Exception {
+    void no_retry_reverts_a_backend_write_made_after_the_rollback() throws Exception {
         sell(1, 1);
         step(ConnectorTask.Kind.PUSH);
         postgres.snapshot();
@@ -711,7 +711,7 @@ class RollbackTest extends BacklogFixture {
 
     @Test
     @Tag("long")
-    void a_restore_lists_a_retried_write_once_unless_it_has_arrived_and_a_dismissed_one_never() throws Exception {
+    void a_restore_lists_only_the_writes_that_are_still_open() throws Exception {
         backUp(true);
         dql("UPDATE stock APPLY shelf INCREMENT BY -200 WHERE _id < 4");
         settle();
@@ -756,7 +756,7 @@ class RollbackTest extends BacklogFixture {
 
     @Test
     @Tag("long")
-    void a_lost_push_is_listed_although_a_pending_write_repeats_it_and_the_server_is_restored_later() throws Exception {
+    void a_lost_push_that_a_pending_write_repeats_stays_listed() throws Exception {
         backUp(true);
         postgres.snapshot();
         write("UPDATE stock SET note = 'paid' WHERE _id = 1");

@@ -26,7 +26,7 @@ class TableOptionsTest extends ConnectorFixture {
     private static final String UUID = "00000000-0000-0000-0000-00000000000";
 
     @Test
-    void a_guessed_key_reaches_no_row_of_another_tenant_and_a_row_moves_with_its_tenant() throws Exception {
+    void a_guessed_key_reaches_no_row_of_another_tenant() throws Exception {
         sql("""
                 CREATE TABLE t (id int PRIMARY KEY, shop text, note text);
                 INSERT INTO t VALUES (1, 'a', 'mine'), (2, 'b', 'secret'), (3, NULL, 'secret')""");
@@ -72,7 +72,7 @@ class TableOptionsTest extends ConnectorFixture {
 
     @Test
     @Tag("long")
-    void a_field_cannot_name_another_tenant_and_a_table_without_the_tenant_is_warned_of() throws Exception {
+    void a_field_cannot_name_a_row_of_another_tenant() throws Exception {
         sql("""
                 CREATE TABLE t (id int PRIMARY KEY, shop text, loose int REFERENCES t, tight int, UNIQUE (shop, id),
                   FOREIGN KEY (shop, tight) REFERENCES t (shop, id));
@@ -210,7 +210,7 @@ class TableOptionsTest extends ConnectorFixture {
     }
 
     @Test
-    void rows_enter_and_leave_a_filter_and_devices_stay_inside_it() throws Exception {
+    void a_filter_bounds_the_rows_in_both_directions() throws Exception {
         sql("""
                 CREATE TABLE t (id int PRIMARY KEY, n int, hidden boolean DEFAULT false);
                 INSERT INTO t VALUES (1, 1, false), (2, 2, true), (3, 30, false)""");

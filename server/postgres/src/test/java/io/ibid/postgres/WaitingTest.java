@@ -89,7 +89,7 @@ class WaitingTest extends ConnectorFixture {
     }
 
     @Test
-    void a_write_waits_for_its_parent_while_its_document_keeps_its_values_and_others_pass() throws Exception {
+    void a_write_that_waits_for_its_parent_lets_others_pass() throws Exception {
         sql(SHOP);
         connect("stock");
         dql("UPDATE stock APPLY shelf INCREMENT BY -1 SET client = 7");

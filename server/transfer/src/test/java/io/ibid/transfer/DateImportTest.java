@@ -213,7 +213,7 @@ class DateImportTest {
     }
 
     @Test
-    void an_assumed_century_and_a_cut_fraction_warn_and_no_warning_counts_twice() throws IOException {
+    void each_doubtful_date_warns_once() throws IOException {
         importFile("f.csv", "_id,,d\na,x,3/14/26 10:30:00.1234\nb,y,\n", "--dates=d");
         assertThat(db.warnings())
                 .contains("1950 to 2049", "--dates d:1930", "fraction of a millisecond", "column_2 (2 times)");

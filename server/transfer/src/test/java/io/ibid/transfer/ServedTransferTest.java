@@ -164,7 +164,7 @@ class ServedTransferTest {
     }
 
     @Test
-    void the_response_names_unused_ids_and_numbers_and_parameters_use_them() throws Exception {
+    void the_response_suggests_parameters_that_improve_the_import() throws Exception {
         String table = "sku,score\na,11\n";
         assertThat(send("import?collection=stock&dry-run", table))
                 .contains("the column score are imported as text; --types", "--id \\\"sku\\\"");

@@ -26,7 +26,7 @@ class CellFailoverTest {
     private Path folder;
 
     @Test
-    void the_next_leader_resumes_with_the_centre_and_the_tills_and_keeps_the_orders() throws IOException {
+    void the_next_leader_of_a_cell_resumes_its_sync() throws IOException {
         try (CellRig rig = new CellRig(folder);
                 LocalCluster cell = new LocalCluster(
                         folder.resolve("cell"), TestKafka.bootstrap(), CellRig.KEY, LocalCluster.SMALL_JVM)) {

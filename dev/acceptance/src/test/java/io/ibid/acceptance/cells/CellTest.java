@@ -152,7 +152,7 @@ class CellTest {
 
     @Test
     @Tag("long")
-    void memberships_and_attachments_come_from_the_centre_and_outlast_it() throws IOException {
+    void a_cell_serves_the_data_of_the_centre_during_its_outage() throws IOException {
         CellPeer centre = rig.centre();
         CellPeer cell = rig.cell("north");
         cell.sell("a", 0, 2);

@@ -169,7 +169,7 @@ class LauncherTest {
     }
 
     @Test
-    void package_and_install_explain_themselves_and_reject_an_option_without_a_build() throws Exception {
+    void packaging_commands_read_their_options_without_a_build() throws Exception {
         Map<String, String> environment = withFakeMaven(fakeJdk(21), Map.of());
         Path launcher = fakeCheckout();
         for (String command : List.of("package", "install")) {

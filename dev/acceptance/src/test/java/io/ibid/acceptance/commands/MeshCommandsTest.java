@@ -38,7 +38,7 @@ class MeshCommandsTest {
     }
 
     @Test
-    void doctor_exits_1_with_a_cause_and_its_remedy_and_0_once_it_is_fixed() {
+    void doctor_exits_1_until_the_cause_is_fixed() {
         Member kitchen = fixture.peer("kitchen").subscribe(CARS).start();
         Member till = fixture.peer("till");
         String url = till.serve();

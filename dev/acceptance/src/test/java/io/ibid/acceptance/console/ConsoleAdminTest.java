@@ -159,7 +159,7 @@ class ConsoleAdminTest {
     }
 
     @Test
-    void a_full_text_and_an_array_index_are_created_and_dropped(ConsoleBrowser browser, Site site) {
+    void each_kind_of_inverted_index_can_be_managed(ConsoleBrowser browser, Site site) {
         browser.open(site, "/admin/indexes");
         for (String kind : List.of("Full-text", "Array")) {
             browser.press("New index");

@@ -24,7 +24,7 @@ class ConsoleBrowsingTest {
     }
 
     @Test
-    void rows_are_sorted_filtered_and_live_and_the_address_restores_them() {
+    void the_address_restores_the_view_of_a_collection() {
         data.insert("cars", 0, 4, i -> "{\"_id\":\"c%d\",\"year\":%d,\"engine\":{\"kw\":90}}".formatted(i, 2020 - i));
         browser.open(site, "/data/cars");
         data.awaitIds("c0", "c1", "c2", "c3");
@@ -216,7 +216,7 @@ class ConsoleBrowsingTest {
     }
 
     @Test
-    void a_read_only_key_is_offered_no_change_and_a_restricted_one_sees_only_its_documents() {
+    void a_key_is_offered_only_what_its_rights_allow() {
         data.insert("shops", 1, 3, i -> "{\"_id\":" + i + ",\"town\":\"Bern\"}");
         Value.Struct created = site.call("POST", "api/v5/keys", """
                 {"name": "one", "role": "read", "permissions": {"read": {"queriesByCollection": {"shops": ["_id == 1"]}}}}""");

@@ -67,7 +67,7 @@ class ConsoleDataScaleTest {
     }
 
     @Test
-    void a_million_documents_open_within_a_second_scroll_and_show_a_commit_within_200_ms() throws IOException {
+    void a_million_documents_stay_responsive() throws IOException {
         for (int from = 0; from < DOCUMENTS; from += 10_000) {
             data.insert("orders", from, from + 10_000, ConsoleDataScaleTest::order);
         }

@@ -36,7 +36,7 @@ class ConsoleEditingTest {
     }
 
     @Test
-    void an_edit_writes_only_what_changed_and_keeps_types_and_concurrent_changes() {
+    void an_edit_writes_only_what_changed() {
         site.execute("""
                 INSERT INTO COLLECTION parts (stock COUNTER, weight PN_COUNTER, size MAP (box REGISTER), photo ATTACHMENT) DOCUMENTS ({
                   '_id': {'shop': 9007199254740993}, 'name': 'bolt', 'owner': 'ann', 'stock': 10, 'weight': 1.5, 'photo': %s,
@@ -255,7 +255,7 @@ class ConsoleEditingTest {
     }
 
     @Test
-    void concurrent_values_are_shown_with_author_and_time_and_one_is_kept(@TempDir Path folder) {
+    void one_of_several_concurrent_values_can_be_kept(@TempDir Path folder) {
         Site main = Site.of(site.process()); // only the main database has a TCP port
         DataView seats = new DataView(browser, main);
         try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(folder, "demo"))) {

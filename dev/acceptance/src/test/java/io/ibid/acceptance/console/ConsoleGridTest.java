@@ -189,7 +189,7 @@ class ConsoleGridTest {
 
     @Test
     @Tag("long")
-    void columns_are_resized_and_hidden_and_stay_so() {
+    void the_grid_remembers_the_layout_of_its_columns() {
         String id = "warehouse-north/aisle-17/shelf-4/2031-05-17T08:00:00Z/item-";
         data.insert(
                 "stock",

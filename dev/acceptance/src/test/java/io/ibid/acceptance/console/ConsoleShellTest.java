@@ -208,7 +208,7 @@ class ConsoleShellTest {
 
     @Test
     @Tag("long")
-    void the_keyboard_opens_menus_and_dialogs_and_the_focus_returns(ConsoleBrowser browser, Site site) {
+    void the_keyboard_alone_operates_the_shell(ConsoleBrowser browser, Site site) {
         browser.open(site, "/admin/databases");
         browser.awaitText("Available");
 

@@ -51,8 +51,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void an_undo_after_a_kill_of_the_leader_keeps_the_sales_of_an_offline_till_and_a_new_cluster_continues()
-            throws Exception {
+    void an_undo_after_a_failover_keeps_the_sales_of_an_offline_till() throws Exception {
         String key = "--encryption-key=" + folder.resolve("data.key");
         run("keygen", "--encryption", folder.resolve("data.key").toString());
         String photo;

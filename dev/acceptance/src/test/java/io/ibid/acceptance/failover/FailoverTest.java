@@ -90,8 +90,7 @@ class FailoverTest {
 
     @Test
     @Tag("long")
-    void nothing_is_lost_repeated_or_stale_when_leaders_and_brokers_are_killed_and_paused()
-            throws InterruptedException {
+    void writes_count_once_through_failures_of_leaders_or_brokers() throws InterruptedException {
         long download = downloadCatalog();
         long before = bytesReceivedByDevice();
         kill(cluster.awaitLeader(MAIN_DATABASE));
@@ -117,8 +116,7 @@ class FailoverTest {
     @Test
     @Tag("long")
     @Tag("alone")
-    void fifty_random_faults_lose_nothing_and_writes_resume_within_ten_seconds_of_a_servers_failure()
-            throws InterruptedException {
+    void writes_resume_soon_after_each_of_fifty_random_faults() throws InterruptedException {
         long seed = Long.getLong("ibid.seed", System.nanoTime());
         report("seed " + seed);
         SplittableRandom random = new SplittableRandom(seed);

@@ -37,7 +37,7 @@ class KafkaCommandTest {
     }
 
     @Test
-    void the_broker_ends_with_the_command_and_returns_with_its_port_and_records() throws Exception {
+    void the_broker_keeps_its_state_between_runs_of_the_command() throws Exception {
         Process first = start();
         String ready = first.inputReader().readLine();
         assertThat(ready).as(this::log).matches("ready kafka=127\\.0\\.0\\.1:\\d+");

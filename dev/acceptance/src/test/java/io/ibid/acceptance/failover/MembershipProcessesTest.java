@@ -162,7 +162,7 @@ class MembershipProcessesTest {
     }
 
     @Test
-    void a_device_at_a_follower_exchanges_its_token_before_and_after_the_leader_is_killed() throws Exception {
+    void a_device_at_a_follower_exchanges_its_token_across_a_failover() throws Exception {
         LocalKafka kafka = LocalKafka.start(folder.resolve("kafka"), 1);
         try (LocalCluster cluster =
                 new LocalCluster(folder, kafka.bootstrap(), Child.API_KEY, LocalCluster.SMALL_JVM)) {

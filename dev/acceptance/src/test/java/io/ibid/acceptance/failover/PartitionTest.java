@@ -21,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 class PartitionTest {
 
     @Test
-    void partitions_between_servers_and_brokers_lose_nothing_and_keep_the_register_linearizable(
-            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+    void the_cluster_stays_linearizable_under_partitions(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
+            throws Exception {
         String nft = Programs.require("nft").toString();
         try (VirtualNetwork network = new VirtualNetwork()) {
             VirtualNetwork.Host brokers = network.host();

@@ -57,7 +57,7 @@ class DrainTest {
     }
 
     @Test
-    void ready_fails_until_sync_has_started_and_during_the_delay_while_requests_are_served() throws Exception {
+    void a_server_is_ready_only_between_its_start_and_its_drain() throws Exception {
         try (RunningServer server = new RunningServer(folder)) {
             assertThat(readiness(server)).isEqualTo("503 {\"status\":\"starting\"}");
             server.database.sync().start(List.of(), List.of());

@@ -33,7 +33,7 @@ class SynchronousArchiveTest {
     private Path folder;
 
     @Test
-    void nothing_is_acknowledged_every_writer_is_told_why_and_the_work_arrives_afterwards() throws Exception {
+    void nothing_is_acknowledged_while_the_archive_is_unreachable() throws Exception {
         Path disk = Files.createDirectory(folder.resolve("disk"));
         Path mount = Files.createSymbolicLink(folder.resolve("mount"), disk);
         ArchiveSettings settings = new ArchiveSettings(
@@ -70,7 +70,7 @@ class SynchronousArchiveTest {
 
     @Test
     @Tag("long")
-    void a_server_starts_without_its_archive_serves_reads_and_confirms_nothing_until_it_returns() throws Exception {
+    void a_server_confirms_nothing_until_its_missing_archive_returns() throws Exception {
         Path disk = Files.createDirectory(folder.resolve("disk"));
         Path mount = Files.createSymbolicLink(folder.resolve("mount"), disk);
         ArchiveSettings settings = new ArchiveSettings(

@@ -23,7 +23,7 @@ class PostgresChaosTest {
     private Path folder;
 
     @Test
-    void every_write_counts_once_while_the_server_the_link_and_postgres_are_killed_in_turn() throws Exception {
+    void every_write_counts_once_through_outages_of_each_part() throws Exception {
         try (LocalPostgres postgres = Shop.startPostgres();
                 LocalCluster processes = new LocalCluster(folder, "", Fixture.KEY, LocalCluster.SMALL_JVM)) {
             IbidProcess server = processes.startOutsider("server", "serve", "--peer=127.0.0.1:0", Shop.GUEST_TOKEN);

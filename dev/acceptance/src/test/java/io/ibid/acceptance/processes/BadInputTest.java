@@ -81,7 +81,7 @@ class BadInputTest {
     }
 
     @Test
-    void a_document_over_5_mib_is_refused_by_its_name_and_nothing_of_its_transaction_stays() throws Exception {
+    void a_document_over_5_mib_fails_its_whole_transaction() throws Exception {
         Value documents =
                 Json.parse("[{\"_id\": \"small\"}, {\"_id\": \"giant\", \"text\": \"" + "x".repeat(5 * MIB) + "\"}]");
         Value.Struct arguments =
@@ -148,7 +148,7 @@ class BadInputTest {
 
     @Test
     @Tag("long")
-    void a_peer_of_another_database_is_turned_away_and_told_so_and_gets_nothing() throws Exception {
+    void a_peer_of_another_database_exchanges_no_document() throws Exception {
         pair.server().http().require("INSERT INTO things DOCUMENTS ({'_id': 'secret'}) ON ID CONFLICT DO NOTHING");
         try (Child stranger = Child.start(
                 "stranger",

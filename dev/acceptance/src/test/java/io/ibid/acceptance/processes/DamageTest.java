@@ -37,8 +37,7 @@ class DamageTest {
 
     @Test
     @Tag("long")
-    void a_flipped_bit_in_a_table_file_is_named_by_check_and_by_whoever_reads_it_and_the_rest_is_served()
-            throws Exception {
+    void a_flipped_bit_in_a_table_file_fails_only_its_readers() throws Exception {
         Path data = folder.resolve("data");
         try (OpenDatabase database =
                 OpenDatabase.open(kind.chosenIn(DatabaseOptions.server(data.resolve("demo"), "demo")))) {
@@ -129,8 +128,7 @@ class DamageTest {
 
     @Test
     @Tag("long")
-    void a_flipped_bit_in_the_log_is_named_by_check_and_by_serve_and_nothing_behind_it_is_dropped_in_silence()
-            throws Exception {
+    void a_flipped_bit_in_the_log_is_reported_with_its_file() throws Exception {
         Path data = folder.resolve("data");
         try (Child server = serve(data)) {
             for (int i = 0; i < DOCUMENTS; i++) {

@@ -147,7 +147,7 @@ class FaultsTest {
 
     @Test
     @Tag("long")
-    void a_peer_whose_disk_is_full_reports_it_keeps_its_data_and_resumes_when_there_is_space() throws Exception {
+    void a_peer_with_a_full_disk_resumes_when_there_is_space() throws Exception {
         try (Team team = new Team(folder)) {
             Child server = team.server("server");
             String[] arguments = {
@@ -198,7 +198,7 @@ class FaultsTest {
 
     @Test
     @Tag("long")
-    void a_folder_that_is_put_back_from_an_old_copy_gets_again_what_it_once_wrote_and_is_heard() throws Exception {
+    void a_peer_restored_from_an_old_copy_converges_with_the_server() throws Exception {
         try (Team team = new Team(folder)) {
             Child server = team.server("server");
             String[] syncing = {"--connect", server.peerAddress(), "--subscribe", "SELECT * FROM " + THINGS};

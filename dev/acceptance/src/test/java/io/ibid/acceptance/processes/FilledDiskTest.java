@@ -144,7 +144,7 @@ class FilledDiskTest {
     }
 
     @Test
-    void a_folder_of_an_earlier_release_has_no_reserve_and_is_still_read_and_deleted() throws IOException {
+    void a_folder_without_a_reserve_opens_on_a_full_disk() throws IOException {
         try (OpenDatabase database = open(folder)) {
             insert(database, 0, 200);
         }

@@ -47,8 +47,7 @@ class KillTest {
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void kill_9_of_any_role_loses_no_acknowledged_write_shows_no_half_transaction_and_all_agree_again(
-            TestReporter reporter) throws Exception {
+    void kill_9_of_any_role_loses_no_acknowledged_write(TestReporter reporter) throws Exception {
         killInRounds(reporter);
     }
 

@@ -77,7 +77,7 @@ final class LanTest {
     }
 
     @Test
-    void two_peers_meet_over_link_local_ipv6_when_an_interface_comes_up() throws Exception {
+    void two_peers_connect_over_link_local_ipv6_when_an_interface_comes_up() throws Exception {
         String key = newKey();
         Host early = network.host();
         Host late = network.host();

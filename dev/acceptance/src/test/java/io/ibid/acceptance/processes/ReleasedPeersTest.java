@@ -245,8 +245,7 @@ final class ReleasedPeersTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void logins_that_either_release_has_issued_or_stored_meet_without_their_server(boolean isOnLoopback)
-            throws Exception {
+    void logins_of_either_release_connect_without_their_server(boolean isOnLoopback) throws Exception {
         onlyHost = isOnLoopback ? network.host() : null;
         String released = released();
         Node server = server(released);

@@ -36,8 +36,7 @@ class ScanTest {
     private Path folder;
 
     @Test
-    void eight_full_scans_of_100_000_documents_at_once_cost_no_session_and_leave_health_fast(TestReporter reporter)
-            throws Exception {
+    void eight_full_scans_at_once_leave_the_server_responsive(TestReporter reporter) throws Exception {
         try (Pair pair = new Pair(folder);
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             fill(pair.server().http());

@@ -136,7 +136,7 @@ class StatusTest {
 
     @Test
     @Tag("long")
-    void status_and_stderr_say_why_an_address_and_a_document_do_not_sync() throws Exception {
+    void status_says_why_something_does_not_sync() throws Exception {
         try (Team team = new Team(folder)) {
             Child server = team.server("server", "--dev-token", "right");
             String url = server.http().uri("/").toString();

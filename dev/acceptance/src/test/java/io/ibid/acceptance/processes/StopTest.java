@@ -29,8 +29,7 @@ class StopTest {
     private Path folder;
 
     @Test
-    void sigterm_ends_a_server_and_a_peer_amid_writes_and_sync_with_code_0_and_leaves_no_log_to_replay()
-            throws Exception {
+    void sigterm_under_load_stops_each_role_cleanly() throws Exception {
         try (Pair pair = new Pair(folder)) {
             stop(pair, pair.peer(), pair.peerData());
             stop(pair, pair.server(), pair.serverData());

@@ -26,7 +26,7 @@ class SubscriptionsTest {
 
     @Test
     @Tag("long")
-    void a_running_peer_is_told_what_to_subscribe_to_and_does_not_download_again_what_it_has() throws Exception {
+    void a_new_subscription_does_not_download_stored_documents_again() throws Exception {
         try (Team team = new Team(folder)) {
             Child server = team.server("server");
             order(server, ORDERS);

@@ -71,7 +71,7 @@ final class RadioSyncTest {
     }
 
     @Test
-    void a_pair_falls_back_to_bluetooth_and_returns_without_sending_its_documents_again() throws IOException {
+    void a_pair_changes_transports_without_sending_its_documents_again() throws IOException {
         Tablet one = cabin.tablet("one", 0);
         Tablet two = cabin.tablet("two", 100);
         int port = PeerAddress.parse(Fixture.closedPort()).port();

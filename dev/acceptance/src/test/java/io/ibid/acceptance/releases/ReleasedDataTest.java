@@ -157,7 +157,7 @@ class ReleasedDataTest {
     @ParameterizedTest
     @FieldSource("RELEASES")
     @Tag("long")
-    void a_new_server_and_an_old_replica_catch_up_from_a_clusters_checkpoints_and_log(String release) throws Exception {
+    void a_server_catches_up_from_a_released_cluster(String release) throws Exception {
         unpack(release, "cluster");
         TopicFiles.load(fixture.resolve("topics"), TestKafka.bootstrap());
         Object[] cluster = {

@@ -36,7 +36,7 @@ final class NativeFiguresTest {
     }
 
     @Test
-    void the_longest_pause_comes_from_the_log_of_the_collector_and_is_unknown_without_one() {
+    void the_longest_pause_comes_from_the_log_of_the_collector() {
         String log = """
                 [0.061s] GC(0) Pause Incremental GC (Collect on allocation) 12.00M->3.50M 4.210ms
                 WARN a write took 99.0ms

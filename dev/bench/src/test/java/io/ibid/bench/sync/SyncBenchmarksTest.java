@@ -61,7 +61,7 @@ final class SyncBenchmarksTest {
 
     @Test
     @Tag("long")
-    void the_tap_counts_what_passes_and_how_often_it_goes_to_and_fro() throws IOException, InterruptedException {
+    void the_tap_records_the_turn_of_each_frame() throws IOException, InterruptedException {
         try (Sender sender = new Sender(folder.resolve("sender"), 50);
                 Tap tap = new Tap(sender.address(), 50);
                 ReceiverProcess receiver = new ReceiverProcess()) {

@@ -491,7 +491,7 @@ class SortedStorageTest {
     }
 
     @Test
-    void values_around_the_size_of_the_write_buffer_survive_flushes_merges_and_reopening() {
+    void values_around_the_size_of_the_write_buffer_are_durable() {
         Random random = new Random(1);
         for (int i = 0; i < 40; i++) {
             byte[] value = new byte[i % 4 == 0 ? 10 : (64 << 10) - 2 + i % 4];

@@ -109,7 +109,7 @@ class EditTest {
     }
 
     @Test
-    void a_register_and_a_map_under_one_name_come_and_go_by_themselves() {
+    void a_register_is_independent_of_a_map_of_its_name() {
         Edit edit = edit();
         edit.insert(false);
         edit.set(path("obj.a"), Value.of(1));
@@ -214,7 +214,7 @@ class EditTest {
     }
 
     @Test
-    void initial_content_is_the_same_whatever_the_order_it_is_collected_in_and_differs_by_type() {
+    void the_bytes_of_initial_content_depend_only_on_its_fields() {
         InitialContent a = new InitialContent();
         a.set(path("x"), Value.of(1));
         a.map(path("m"));

@@ -39,7 +39,7 @@ class SimulatedAirTest {
     }
 
     @Test
-    void links_are_limited_share_the_airtime_and_need_range_and_the_present_address() throws Exception {
+    void links_obey_the_simulated_physics() throws Exception {
         try (SimulatedAir air = new SimulatedAir(new Physics(15, 0, 2, 20_000, 10));
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             SimulatedAdapter walker = air.add(0, 0);

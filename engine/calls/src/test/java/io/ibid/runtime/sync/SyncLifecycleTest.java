@@ -375,7 +375,7 @@ class SyncLifecycleTest {
     }
 
     @Test
-    void a_device_at_rest_checks_a_watched_login_every_five_seconds_and_in_the_background_every_minute() {
+    void an_idle_device_checks_a_watched_login_at_a_low_rate() {
         open(SERVER, ports);
         call("auth.login", LOGIN);
         List<String> status = call("auth.observe");

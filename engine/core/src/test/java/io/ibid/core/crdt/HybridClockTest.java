@@ -58,7 +58,7 @@ class HybridClockTest {
     }
 
     @Test
-    void a_corrected_wall_clock_takes_the_times_and_the_lease_back_with_or_without_a_restart() {
+    void a_corrected_wall_clock_takes_the_hybrid_clock_back() {
         HybridClock running = clock(NOW, 0);
         running.tick(NOW + 3 * HybridClock.HARD_BOUND_MS);
         HybridClock restarted = clock(NOW, running.ceiling());
@@ -101,7 +101,7 @@ class HybridClockTest {
     }
 
     @Test
-    void times_within_the_soft_bound_are_adopted_and_later_ones_stay_with_their_document() {
+    void only_times_within_the_soft_bound_are_adopted() {
         HybridClock clock = clock(NOW, 0);
         long near = HybridClock.at(NOW + StoreThreshold.CLOCK_ADOPTED_AHEAD_MS.value());
         assertThat(clock.observe(near, NOW)).isTrue();

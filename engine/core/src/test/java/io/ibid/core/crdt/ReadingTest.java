@@ -113,7 +113,7 @@ class ReadingTest {
     }
 
     @Test
-    void integer_shares_of_a_pn_counter_add_up_exactly_and_beyond_64_bits_become_a_float() {
+    void integer_shares_of_a_pn_counter_are_exact_up_to_64_bits() {
         concurrently(5, A, edit -> edit.pnIncrement(path("p"), Value.of(Long.MAX_VALUE)));
         concurrently(6, B, edit -> edit.pnIncrement(path("p"), Value.of(Long.MAX_VALUE)));
         assertThat(shown("p").value()).isEqualTo(Value.of(0x1p64));
@@ -122,7 +122,7 @@ class ReadingTest {
     }
 
     @Test
-    void float_shares_of_a_pn_counter_add_up_in_the_order_of_their_actors_and_never_become_infinite() {
+    void float_shares_of_a_pn_counter_add_up_to_one_finite_value() {
         concurrently(9, A, edit -> edit.pnIncrement(path("p"), Value.of(1e16)));
         concurrently(8, B, edit -> edit.pnIncrement(path("p"), Value.of(1.0)));
         concurrently(7, C, edit -> edit.pnIncrement(path("p"), Value.of(-1e16)));

@@ -42,7 +42,7 @@ class WriteLockTest {
     }
 
     @Test
-    void a_holder_takes_the_shared_writes_behind_it_in_their_order_but_never_one_behind_an_exclusive_write() {
+    void shared_writes_never_overtake_an_exclusive_one() {
         request("A", "b", "c", "D", "e");
         assertThat(taken()).containsExactly("b", "c");
         lock.release();

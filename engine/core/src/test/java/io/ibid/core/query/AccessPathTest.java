@@ -202,7 +202,7 @@ class AccessPathTest {
     }
 
     @Test
-    void documents_with_equal_sort_keys_come_in_the_order_of_their_ids_with_and_without_an_index() {
+    void equal_sort_keys_are_ordered_by_id_on_every_path() {
         for (int i = 10; i < 60; i++) {
             dql.with("cars", "[{\"_id\":\"" + i + "\",\"year\":" + (i * i % 7) + ",\"sold\":" + (i % 5 > 1) + "}]");
         }

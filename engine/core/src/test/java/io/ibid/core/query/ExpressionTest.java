@@ -278,7 +278,7 @@ class ExpressionTest {
     }
 
     @Test
-    void quantifiers_and_comprehensions_run_over_arrays_and_objects() {
+    void quantifiers_and_comprehensions_iterate_nested_values() {
         String arguments =
                 "{\"lines\":[{\"sku\":\"a\",\"n\":2},{\"sku\":\"b\",\"n\":0},{\"n\":1}],\"o\":{\"x\":1,\"y\":{\"z\":9}}}";
         Table.check("""

@@ -223,7 +223,7 @@ class MutationTest {
     }
 
     @Test
-    void delete_and_evict_remove_rows_in_order_and_bounds() {
+    void a_removal_honours_its_order_and_limit() {
         assertThat(dql.run("DELETE FROM cars WHERE n > 1 ORDER BY n DESC LIMIT 1"))
                 .isEqualTo("\"3\"");
         assertThat(dql.run("EVICT FROM cars WHERE n > 0 LIMIT 1 ORDER BY n")).isEqualTo("\"1\"");

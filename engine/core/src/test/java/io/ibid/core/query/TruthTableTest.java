@@ -33,7 +33,7 @@ class TruthTableTest {
     }
 
     @Test
-    void and_or_and_xor_follow_their_tables() {
+    void binary_logical_operators_follow_their_tables() {
         table("AND", "TFNM FFFF NFNM MFMM");
         table("OR", "TTTT TFNM TNNN TMNM");
         table("XOR", "FTNM TFNM NNNM MMMM");

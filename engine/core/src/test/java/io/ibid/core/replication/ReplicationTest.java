@@ -63,7 +63,7 @@ class ReplicationTest {
     }
 
     @Test
-    void a_deposed_leader_keeps_what_was_confirmed_before_the_claim_and_never_sees_its_successors_batches() {
+    void a_deposed_leader_keeps_only_what_was_confirmed_before_the_claim() {
         Term stale = a.lead();
         long mark = stale.mark();
         stale.write(put(1));

@@ -26,7 +26,7 @@ final class MemoryStorageTest {
     }
 
     @Test
-    void a_key_may_be_put_and_removed_once_again_and_again() {
+    void a_key_may_be_put_again_after_a_single_delete() {
         MemoryStorage storage = new MemoryStorage();
         for (int i = 0; i < 3; i++) {
             put(storage, "a", "1");

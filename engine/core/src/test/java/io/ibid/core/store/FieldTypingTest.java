@@ -89,7 +89,7 @@ class FieldTypingTest {
     }
 
     @Test
-    void a_map_written_over_a_register_shows_only_its_own_keys_and_the_register_survives() {
+    void a_map_written_over_a_register_only_hides_it() {
         insert("{\"_id\":\"x\",\"obj\":{\"a\":1,\"b\":2}}", declared(false, "obj", FieldType.REGISTER));
         store.update("x", set("obj.a", "11"));
         assertThat(shown()).isEqualTo("{\"obj\":{\"a\":11}}");

@@ -116,7 +116,7 @@ class HiddenCopiesTest {
     }
 
     @Test
-    void a_rewritten_document_starts_empty_and_a_late_confirmation_does_not_release_its_next_copy() {
+    void a_late_confirmation_does_not_release_the_next_copy() {
         store.upsert("{\"_id\":\"a\",\"first\":1}");
         store.evict("a");
         List<HiddenCopies.Entry> inFlight = retained();

@@ -113,7 +113,7 @@ class IndexEntriesTest {
     }
 
     @Test
-    void the_size_of_a_span_is_known_exactly_when_it_is_small_and_roughly_when_it_is_large() {
+    void the_estimate_of_a_span_is_exact_only_when_it_is_small() {
         try (TestStore store = new TestStore(1)) {
             IndexShape byA = store.createIndex("a", true, "a");
             store.work(9, 9);

@@ -79,7 +79,7 @@ public class IndexSortTest {
     }
 
     @Test
-    void a_transaction_orders_the_long_values_that_it_has_written_and_honours_long_bounds() {
+    void a_transaction_sorts_its_own_long_values_like_a_scan() {
         fill(30, i -> "\"s\":\"" + (i % 5 == 0 ? "xy" + i : ALIKE + (99 - i)) + "\"");
 
         store.transact(tx -> {

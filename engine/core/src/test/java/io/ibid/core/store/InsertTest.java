@@ -153,7 +153,7 @@ class InsertTest {
     }
 
     @Test
-    void ids_may_be_objects_whose_key_order_does_not_matter_and_may_not_be_floats_or_null() {
+    void an_id_must_have_a_canonical_form() {
         store.upsert("{\"_id\":{\"b\":1,\"a\":[true]},\"v\":1}");
         store.upsert("{\"_id\":{\"a\":[true],\"b\":1},\"v\":2}");
         assertThat(store.scan(CARS)).containsExactly("{\"_id\":{\"a\":[true],\"b\":1},\"v\":2}");
@@ -221,7 +221,7 @@ class InsertTest {
     }
 
     @Test
-    void an_evicted_initial_document_is_written_again_and_only_an_update_takes_a_new_actor() {
+    void an_evicted_initial_document_is_written_again_with_its_old_event() {
         store.transact(tx -> initial(tx, "{\"_id\":\"x\",\"a\":1}"));
         var initialEvent = store.record("x").vv();
         store.update("x", set("a", "2"));

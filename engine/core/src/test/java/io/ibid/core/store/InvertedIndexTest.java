@@ -315,7 +315,7 @@ class InvertedIndexTest {
     }
 
     @Test
-    void the_check_finds_a_missing_a_wrong_and_a_stray_entry_and_a_salvage_repairs_them() {
+    void a_salvage_repairs_each_bad_entry_that_the_check_finds() {
         upsert("{'_id':'a','t':'green tea'}");
         IndexShape shape = store.index("i", FULLTEXT, "t");
         Index index = store.store.head().indexes().finished(shape);

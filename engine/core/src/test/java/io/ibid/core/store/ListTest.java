@@ -395,7 +395,7 @@ class ListTest {
 
     @ParameterizedTest
     @CsvSource({"61, 3", "62, 5"})
-    void a_position_beyond_64_numbers_renumbers_the_list_and_loses_no_concurrent_insert(int common, int writes) {
+    void renumbering_a_list_loses_no_concurrent_insert(int common, int writes) {
         String at = "0, ".repeat(common);
         one.raw("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': {'a': {'at': [" + at
                 + "0], 'value': {'_id': 'a'}}, 'b': {'at': [" + at + "1], 'value': {'_id': 'b'}}}})");
@@ -454,7 +454,7 @@ class ListTest {
     }
 
     @Test
-    void an_undo_restores_elements_and_their_places_and_keeps_later_work() {
+    void an_undo_restores_elements_in_place_beside_later_work() {
         UndoneStore archive = new UndoneStore();
         ListPeer server = new ListPeer(archive.server, CHECKLIST)
                 .insert("[{'_id': 'a'}, {'_id': 'b', 'ok': true}, {'_id': 'c'}, {'_id': 'd'}]");

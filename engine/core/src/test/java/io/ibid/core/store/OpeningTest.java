@@ -81,7 +81,7 @@ class OpeningTest {
     }
 
     @Test
-    void at_its_place_a_store_stays_what_it_was_and_gets_a_new_mark_before_it_is_written() {
+    void a_store_reopened_at_its_place_keeps_its_id() {
         Place place = new Place("here");
         Store first = open(place);
         StoreId id = first.storeId();
@@ -117,7 +117,7 @@ class OpeningTest {
     }
 
     @Test
-    void elsewhere_it_is_another_store_with_another_actor_and_no_stubs_and_all_its_documents() {
+    void a_store_opened_elsewhere_becomes_a_new_replica() {
         StoreId before;
         try (Store store = open(new Place("here"))) {
             before = store.storeId();

@@ -83,7 +83,7 @@ class ReaperTest {
     }
 
     @Test
-    void what_is_guarded_stays_and_does_not_stop_the_walk() {
+    void the_scan_skips_what_is_guarded() {
         try (TestStore store = new TestStore(1)) {
             for (int i = 0; i < 25; i++) {
                 store.upsert("{\"_id\":\"x" + i + "\"}");

@@ -61,7 +61,7 @@ class ReferencesTest {
     }
 
     @Test
-    void the_check_names_what_is_noted_and_not_there_and_what_is_there_and_not_noted() {
+    void the_check_finds_each_mismatch_of_the_attachment_table() {
         store.upsert("{\"_id\":\"a\",\"image\":" + token(CAT) + "}");
         byte[] noted = null;
         try (Snapshot snapshot = store.storage.snapshot();

@@ -110,7 +110,7 @@ class StoreTest {
 
     @Test
     @Tag("slow")
-    void under_another_device_key_the_store_is_a_copy_with_an_id_and_an_actor_of_its_own() {
+    void under_another_device_key_the_store_becomes_a_new_replica() {
         MemoryStorage storage = new MemoryStorage();
         TestStore original = new TestStore(1, storage);
         original.upsert("{\"_id\":\"x\",\"a\":1}");

@@ -262,7 +262,7 @@ class TransactionTest {
     }
 
     @Test
-    void evicting_and_writing_again_in_one_transaction_leaves_one_entry_in_the_change_index() {
+    void an_eviction_with_a_rewrite_leaves_one_entry_in_the_change_index() {
         store.upsert("{\"_id\":\"x\",\"a\":1}");
         store.transact(tx -> {
             tx.evict(CARS, id("x"));
@@ -281,7 +281,7 @@ class TransactionTest {
     // ---- limits
 
     @Test
-    void a_large_document_is_written_with_a_warning_and_one_beyond_the_limit_is_refused() {
+    void the_size_limits_of_a_document_first_warn_then_refuse() {
         store.settings = new WriteSettings(ReadSettings.SHOWN, 1000, 3000);
         List<Warning> warnings = new ArrayList<>();
         store.transact(tx -> {

@@ -309,7 +309,7 @@ class UndoTest {
     }
 
     @Test
-    void a_document_that_was_deleted_and_inserted_after_a_mistaken_update_stays_as_it_is() {
+    void an_undo_leaves_a_reinserted_document_alone() {
         long mistake = later(() -> server.update("x", unset("name"), set("price", "0")));
         later(() -> server.delete("x"));
         later(() -> server.upsert("{\"_id\":\"x\",\"size\":1}"));

@@ -121,7 +121,7 @@ class UnitTest {
     }
 
     @Test
-    void a_delta_that_builds_on_more_than_is_here_is_needed_whole_and_nothing_is_applied() {
+    void a_delta_with_a_missing_base_is_requested_whole() {
         sender.upsert("{\"_id\":\"a\",\"v\":1,\"w\":1}");
         sender.upsert("{\"_id\":\"b\",\"v\":1}");
         sender.update("a", set("v", "2"));
@@ -320,7 +320,7 @@ class UnitTest {
     // ---- time
 
     @Test
-    void times_of_the_near_future_are_adopted_and_those_of_the_far_future_stay_with_their_document() {
+    void only_times_of_the_near_future_are_adopted() {
         sender.clock.nowMs += 60_000;
         sender.upsert("{\"_id\":\"near\"}");
         TestUnit.pull(store, sender);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class StructTest {
     @Test
-    void building_and_copying_agree_with_a_sorted_map_and_leave_earlier_structs_alone() {
+    void a_struct_behaves_like_an_immutable_sorted_map() {
         Random random = new Random(1);
         for (int round = 0; round < 200; round++) {
             SortedMap<String, Value> model = new TreeMap<>(ValueOrder.KEYS);

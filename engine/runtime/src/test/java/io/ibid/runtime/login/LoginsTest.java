@@ -238,7 +238,7 @@ class LoginsTest {
     }
 
     @Test
-    void the_database_learns_of_a_login_before_a_dial_and_the_user_shows_once_it_is_saved() {
+    void the_user_shows_only_once_the_login_is_saved() {
         logins.expect(MAIN);
         dial(MAIN);
         logIn(MAIN, "ann");
@@ -320,7 +320,7 @@ class LoginsTest {
     }
 
     @Test
-    void a_dial_exchanges_an_outdated_token_at_once_but_only_once_a_second_and_keeps_its_lifetime() {
+    void a_dial_exchanges_an_outdated_token_at_most_once_a_second() {
         outdateLogin();
         ServerLogin before = logins.view().current(MAIN);
         dial(MAIN);
@@ -347,7 +347,7 @@ class LoginsTest {
     }
 
     @Test
-    void a_failed_exchange_keeps_the_login_and_after_a_rejected_one_the_dial_shows_the_old_token() {
+    void a_failed_exchange_keeps_the_login() {
         outdateLogin();
         for (int status : List.of(503, 401, 200)) {
             host.status = status;

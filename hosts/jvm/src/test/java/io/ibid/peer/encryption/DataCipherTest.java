@@ -67,7 +67,7 @@ final class DataCipherTest {
     }
 
     @Test
-    void a_message_opens_only_unchanged_and_under_its_key_and_context() {
+    void a_message_opens_only_as_it_was_sealed() {
         byte[] plain = counting(0, 40);
         byte[] message = cipher.seal("a", plain);
         assertThat(cipher.open("a", message)).isEqualTo(plain);

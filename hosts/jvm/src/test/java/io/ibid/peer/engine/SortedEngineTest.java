@@ -37,8 +37,7 @@ class SortedEngineTest {
     }
 
     @Test
-    void many_runs_of_large_values_are_read_and_merged_in_a_small_heap_by_an_interrupted_thread(@TempDir Path folder)
-            throws Exception {
+    void large_values_are_merged_in_a_small_heap(@TempDir Path folder) throws Exception {
         Command.Result result = Command.java(LargeValues.class, "-Xmx24m", "-XX:+UseSerialGC")
                 .arguments(folder)
                 .run();

@@ -39,8 +39,7 @@ class IndexStatementsTest {
     }
 
     @Test
-    void full_text_and_array_indexes_are_listed_with_their_kind_and_encrypted(@TempDir Path directory)
-            throws IOException {
+    void inverted_indexes_work_in_an_encrypted_store(@TempDir Path directory) throws IOException {
         DatabaseOptions options = DatabaseOptions.peer(directory, "test")
                 .encryptedWith(new EncryptionKey(JcaProvider.INSTANCE, new byte[EncryptionKey.BYTES]));
         try (OpenDatabase database = OpenDatabase.open(options)) {

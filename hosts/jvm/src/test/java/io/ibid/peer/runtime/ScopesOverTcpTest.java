@@ -77,7 +77,7 @@ class ScopesOverTcpTest {
     }
 
     @Test
-    void each_remote_peer_gets_what_its_kind_may_have_and_a_relay_passes_on_what_it_got() {
+    void each_remote_peer_gets_what_its_kind_may_have() {
         write("old");
         for (OpenDatabase database : List.of(server, neighbour, farServer)) {
             Wait.until(() -> has(database, "for_all", "old"));
@@ -106,7 +106,7 @@ class ScopesOverTcpTest {
     }
 
     @Test
-    void a_scope_that_opens_sends_the_older_documents_too_and_one_that_closes_recalls_nothing() {
+    void a_change_of_scope_affects_only_what_is_not_sent_yet() {
         write("old");
         Wait.until(this::isConfirmed);
         execute(device, "ALTER SYSTEM SET USER_COLLECTION_SYNC_SCOPES = {for_all: 'LocalPeerOnly'}");

@@ -44,8 +44,7 @@ class SharedWritesTest {
     }
 
     @Test
-    void statements_that_wait_are_committed_in_the_order_of_their_arrival_each_as_a_commit_of_its_own()
-            throws Exception {
+    void waiting_statements_commit_in_the_order_of_their_arrival() throws Exception {
         try (OpenDatabase database = open()) {
             hold(database);
             for (int i = 0; i < CALLERS; i++) {
@@ -119,7 +118,7 @@ class SharedWritesTest {
     }
 
     @Test
-    void a_caller_that_is_interrupted_while_it_waits_gets_its_answer_and_keeps_the_interruption() throws Exception {
+    void an_interrupted_caller_still_gets_its_answer() throws Exception {
         try (OpenDatabase database = open()) {
             hold(database);
             for (int i = 0; i < CALLERS; i++) {
@@ -161,7 +160,7 @@ class SharedWritesTest {
     }
 
     @Test
-    void closing_gives_up_a_transaction_that_never_ends_and_tells_those_who_wait_behind_it() throws Exception {
+    void closing_fails_the_writers_behind_an_endless_transaction() throws Exception {
         OpenDatabase database = open();
         hold(database);
         Caller statement = enqueue(() -> insert(database, "d"));

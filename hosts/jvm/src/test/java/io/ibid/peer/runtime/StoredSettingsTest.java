@@ -51,7 +51,7 @@ class StoredSettingsTest {
     }
 
     @Test
-    void stored_settings_that_this_version_refuses_are_ignored_and_reset_all_removes_them() {
+    void invalid_stored_settings_are_ignored_until_a_reset_removes_them() {
         try (OpenDatabase database = server()) {
             database.localState().put("settings", "a_parameter_of_another_version", Value.of(1));
             database.localState().put("settings", "days_between_reaping", Value.of("daily"));

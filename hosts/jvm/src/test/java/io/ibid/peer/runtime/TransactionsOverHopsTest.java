@@ -41,8 +41,7 @@ class TransactionsOverHopsTest {
     private final Queue<String> parts = new ConcurrentLinkedQueue<>();
 
     @Test
-    void five_thousand_documents_cross_two_hops_and_each_transaction_over_two_collections_is_seen_whole_or_not_at_all()
-            throws Exception {
+    void transactions_stay_atomic_over_two_hops() throws Exception {
         try (OpenDatabase source = open("source");
                 OpenDatabase relay = open("relay");
                 OpenDatabase far = open("far")) {

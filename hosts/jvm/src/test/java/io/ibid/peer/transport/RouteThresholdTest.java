@@ -105,7 +105,7 @@ class RouteThresholdTest {
     }
 
     @Test
-    void circuits_beyond_the_limit_of_a_link_wait_and_requests_beyond_that_of_a_device_are_refused() {
+    void remote_queries_are_bounded_for_each_link_and_device() {
         Tuning few = Tuning.production().with(ChannelThreshold.LINK_CIRCUITS, 2);
         try (Tuning.Scope limited = few.recordingTo(COVERAGE).install()) {
             chain.responder = running::add;

@@ -33,7 +33,7 @@ class AppPlatformTest {
     }
 
     @Test
-    void twoHostsMeetThroughADiscoveryOfTheirOwn() {
+    void twoHostsConnectThroughADiscoveryOfTheirOwn() {
         Devices.onLoopback(() -> {
             try (TestClient galley = open("galley");
                     TestClient cabin = open("cabin")) {

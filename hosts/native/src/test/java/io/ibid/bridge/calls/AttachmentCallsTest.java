@@ -43,7 +43,7 @@ class AttachmentCallsTest {
     }
 
     @Test
-    void aFileIsAddedAndCopiedAndEachFailureHasTheCodeOfTheJavaSdk() throws IOException {
+    void eachFailureOfAFileHasTheCodeOfTheJavaSdk() throws IOException {
         Path photo = folder.resolve("photo.jpg");
         assertThat(code(send("attachments.create", photo))).isEqualTo("store/attachment-file-not-found");
 

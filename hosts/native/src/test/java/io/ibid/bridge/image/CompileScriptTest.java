@@ -75,7 +75,7 @@ class CompileScriptTest {
     }
 
     @Test
-    void an_image_is_cached_by_its_jars_and_options_and_the_four_last_used_stay() throws Exception {
+    void the_cache_keeps_the_four_last_used_images() throws Exception {
         assertThat(compile().output()).contains("fetching GraalVM's image builder", "building the native image");
         assertThat(compile().output().lines()).hasSize(1);
         Path first = objectFile(compile());

@@ -82,7 +82,7 @@ class ImageParityTest {
     }
 
     @Test
-    void ciphers_and_checksums_give_the_same_with_and_without_the_processors_instructions() throws Exception {
+    void algorithms_give_the_same_results_on_an_old_processor() throws Exception {
         List<String> lines = sameOnBoth("algorithms");
         assertThat(lines).hasSizeGreaterThan(600).allMatch(line -> line.contains(" true "));
         assertThat(image.onProcessor(Programs.require("qemu-x86_64"), "Nehalem", "algorithms")

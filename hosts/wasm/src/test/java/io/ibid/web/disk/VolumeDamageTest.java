@@ -280,7 +280,7 @@ class VolumeDamageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"SELECT * FROM orders", "UPDATE orders SET paid = true"})
-    void aStatementThatMeetsDamageIsRepeatedAfterTheSalvage(String statement) {
+    void aStatementThatDetectsDamageIsRepeatedAfterTheSalvage(String statement) {
         addOrders(0, ORDERS);
         try (TestEngine engine = new TestEngine(options, files)) {
             byte[] bytes = files.file(HostFiles.PAGES).cached;

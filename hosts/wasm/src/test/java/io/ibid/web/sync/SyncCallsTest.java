@@ -207,7 +207,7 @@ class SyncCallsTest {
     }
 
     @Test
-    void the_status_shows_a_login_its_expiry_and_a_logout_without_waiting_for_a_periodic_check() {
+    void the_status_shows_each_change_of_the_login_at_once() {
         Sent status = call("b", "auth.observe", "{}");
         beginLogin();
         respond("{'jwt': 'jwt-of-ann', 'userID': 'ann', 'expirationSeconds': 62}");

@@ -76,7 +76,7 @@ class StoredFoldersTest {
 
     @ParameterizedTest
     @FieldSource("FIXTURES")
-    void a_device_and_its_server_open_whole_and_sync_what_they_wrote_while_apart(String name) throws IOException {
+    void stored_folders_sync_what_they_wrote_while_apart(String name) throws IOException {
         unzip(name);
         assertWholeAndSyncing();
     }

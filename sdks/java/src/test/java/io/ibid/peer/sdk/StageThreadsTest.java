@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class StageThreadsTest {
     @Test
-    void parts_beyond_the_limit_get_a_thread_only_if_the_queue_stands_still() {
+    void parts_beyond_the_limit_get_a_thread_only_if_the_queue_stalls() {
         List<Runnable> threads = new ArrayList<>();
         List<Runnable> timers = new ArrayList<>();
         List<Integer> done = new ArrayList<>();

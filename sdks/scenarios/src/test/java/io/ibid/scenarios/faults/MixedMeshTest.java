@@ -65,8 +65,7 @@ final class MixedMeshTest {
     }
 
     @Test
-    void a_till_a_kitchen_a_display_and_a_tablet_meet_by_mdns_agree_after_a_split_and_deliver_a_photo()
-            throws Exception {
+    void apps_in_four_languages_converge_after_a_split() throws Exception {
         App office = startServerAndOffice();
         office.awaitSynced(office.insert("orders", Map.of("_id", Map.of("shop", "south", "dish", "lobster"))));
         Device till = join(new GoSdk(), "till");

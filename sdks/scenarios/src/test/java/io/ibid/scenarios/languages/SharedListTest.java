@@ -95,7 +95,7 @@ final class SharedListTest {
     }
 
     @Test
-    void every_value_that_one_app_writes_reads_the_same_in_all_and_saving_it_again_changes_nothing() throws Exception {
+    void every_value_round_trips_between_all_apps() throws Exception {
         checkRoundTrips(apps.keySet(), SharedListTest::everyValue);
     }
 

@@ -82,7 +82,7 @@ final class NodeMeshTest {
     }
 
     @Test
-    void node_java_and_go_meet_by_mdns_agree_after_a_split_and_pass_photos() throws Exception {
+    void apps_in_three_languages_converge_after_a_split() throws Exception {
         Device till = join(NodeSdk.driverIn(project), "till");
         Device tablet = join(new JavaSdk().driver(), "tablet");
         Device kitchen = join(new GoSdk().driver(), "kitchen");

@@ -38,7 +38,7 @@ final class ArchiveFsyncTest {
 
     /** After a power cut, an older {@code shipped} file would begin a generation that hides the write's segment. */
     @Test
-    void with_archive_sync_the_shipped_file_and_its_name_are_durable_before_the_acknowledgement() throws Exception {
+    void a_shipped_file_is_durable_before_the_acknowledgement() throws Exception {
         ArchiveSettings settings = new ArchiveSettings(
                         () -> new FolderStore(root.resolve("archive")), ArchiveSettings.STANDARD_RETENTION)
                 .synchronous(Wait.LIMIT);

@@ -940,8 +940,7 @@ final class ArchiveTest {
 
     @Test
     @Tag("long")
-    void with_archive_sync_further_databases_delay_neither_the_start_nor_the_stop_during_the_main_base()
-            throws Exception {
+    void further_databases_do_not_wait_for_the_upload_of_the_main_base() throws Exception {
         Path data = root.resolve("data");
         List<String> ids =
                 Stream.of(1, 2, 3, 4, 5, 6, 7, 8).map(n -> "north" + n).toList();
@@ -1097,7 +1096,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void an_unmounted_folder_is_not_written_to_and_catches_up_or_is_replaced_on_purpose() throws Exception {
+    void archiving_pauses_while_its_folder_is_unmounted() throws Exception {
         Path archive = root.resolve("archive");
         Path disk = root.resolve("disk");
         ArchiveSettings settings = new ArchiveSettings(() -> new FolderStore(archive), retention);
@@ -1182,7 +1181,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void a_state_whose_deletion_was_interrupted_has_expired_and_only_a_recent_one_is_damaged() throws Exception {
+    void an_interrupted_deletion_counts_as_expiry_rather_than_damage() throws Exception {
         retention = Duration.ofSeconds(2);
         Instant time;
         try (ArchivedServer server = serve("data")) {

@@ -164,7 +164,7 @@ final class ClusterArchiveTest {
 
     @Test
     @Tag("long")
-    void a_synchronous_leader_acknowledges_only_what_is_archived_and_recovers_from_an_outage() throws IOException {
+    void a_synchronous_leader_acknowledges_only_what_is_archived() throws IOException {
         MemoryLog log = new MemoryLog();
         FaultyStore store = new FaultyStore(archive());
         ArchiveSettings synchronous = new ArchiveSettings(() -> store, ArchiveSettings.STANDARD_RETENTION)

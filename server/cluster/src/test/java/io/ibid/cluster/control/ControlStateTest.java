@@ -61,7 +61,7 @@ class ControlStateTest {
     }
 
     @Test
-    void a_halt_lasts_until_the_first_recovery_and_a_drop_takes_the_replaced_topics_with_it() {
+    void a_halt_lasts_until_the_first_recovery() {
         Halt halt = new Halt("shop-1", "a", 7, "lost");
         ControlState halted = fold(ControlState.EMPTY)
                 .with(ControlRecord.decode(halt.encode()).orElseThrow())

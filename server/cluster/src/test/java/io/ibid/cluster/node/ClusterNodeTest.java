@@ -167,7 +167,7 @@ class ClusterNodeTest {
 
     @Test
     @Tag("long")
-    void a_key_has_one_share_at_all_servers_and_limits_follow_their_database_to_a_new_leader() throws Exception {
+    void the_limits_of_a_database_hold_at_every_server() throws Exception {
         Node a = cluster.start("a");
         a.create("shop");
         Node b = cluster.start("b");

@@ -86,8 +86,7 @@ class LostRecordsTest {
     }
 
     @Test
-    void the_last_copy_halts_the_main_database_after_the_log_was_trimmed_with_another_history_and_can_be_kept()
-            throws Exception {
+    void the_last_copy_of_a_diverged_main_database_can_be_kept() throws Exception {
         Node a = start("a");
         a.create("shop");
         Node b = start("b");
@@ -138,8 +137,7 @@ class LostRecordsTest {
     }
 
     @Test
-    void a_running_server_notices_a_loss_and_the_log_can_be_accepted_although_all_replicas_are_ahead()
-            throws Exception {
+    void a_log_that_all_replicas_are_ahead_of_can_be_accepted() throws Exception {
         Node a = start("a");
         a.create("shop");
         Node b = start("b");

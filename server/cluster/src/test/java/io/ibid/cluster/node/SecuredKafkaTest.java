@@ -71,7 +71,7 @@ class SecuredKafkaTest {
     }
 
     @Test
-    void servers_replicate_and_hand_over_through_tls_and_sasl() {
+    void servers_hand_over_through_a_secured_broker() {
         try (TestCluster cluster = new TestCluster(root.resolve("servers"), settings("secret", "ca"))) {
             Node a = cluster.start("a");
             Node b = cluster.start("b");

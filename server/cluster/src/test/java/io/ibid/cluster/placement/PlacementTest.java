@@ -60,7 +60,7 @@ class PlacementTest {
 
     @Test
     @Tag("slow")
-    void after_each_join_and_leave_the_databases_are_spread_evenly_and_the_fewest_have_moved() {
+    void rebalancing_moves_the_fewest_databases() {
         for (int seed = 0; seed < 60; seed++) {
             Random random = new Random(seed);
             int databases = 1 + random.nextInt(12);

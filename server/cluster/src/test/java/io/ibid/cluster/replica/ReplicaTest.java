@@ -72,7 +72,7 @@ class ReplicaTest {
     }
 
     @Test
-    void a_hand_over_keeps_writes_and_indexes_and_leaves_folders_that_pass_the_check() {
+    void a_hand_over_leaves_both_replicas_intact() {
         try (TestReplica a = open("a");
                 TestReplica b = open("b")) {
             OpenDatabase first = a.lead();
@@ -193,7 +193,7 @@ class ReplicaTest {
     }
 
     @Test
-    void a_paused_leader_acknowledges_nothing_passes_no_barrier_and_follows_again_without_a_rebuild() {
+    void a_paused_leader_follows_again_without_acknowledging_a_write() {
         MemoryLog.Client paused = log.client();
         try (Tuning.Scope scope = patient.install();
                 TestReplica a = new TestReplica(data, "a", paused);
@@ -218,7 +218,7 @@ class ReplicaTest {
     }
 
     @Test
-    void a_stalled_leader_rejects_new_writes_and_completes_the_waiting_one_when_the_log_returns() {
+    void a_stalled_leader_completes_its_write_when_the_log_returns() {
         MemoryLog.Client client = log.client();
         try (Tuning.Scope scope = patient.with(LOG_RESEND_MS, 50).install();
                 TestReplica a = new TestReplica(data, "a", client)) {
@@ -241,7 +241,7 @@ class ReplicaTest {
     }
 
     @Test
-    void an_idle_leader_that_is_cut_off_steps_down_and_claims_again_when_the_log_returns() {
+    void an_idle_leader_steps_down_while_it_is_cut_off() {
         MemoryLog.Client client = log.client();
         try (TestReplica a = new TestReplica(data, "a", client)) {
             OpenDatabase first = a.lead();

@@ -171,8 +171,7 @@ final class DatabasesTest {
     }
 
     @Test
-    void a_device_reaches_its_database_by_path_or_at_the_plain_url_and_a_drop_disconnects_it()
-            throws InterruptedException {
+    void a_device_reaches_its_database_until_it_is_dropped() throws InterruptedException {
         create("shop");
         run("", insert("of-demo"));
         run("/shop", insert("of-shop"));

@@ -61,7 +61,7 @@ class DevicesHandlerTest {
     }
 
     @Test
-    void a_forgotten_device_stays_forgotten_after_a_restart_and_syncs_again_when_it_returns(@TempDir Path folder) {
+    void a_device_stays_forgotten_until_it_returns(@TempDir Path folder) {
         try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
             String path = "/api/v5/mesh/" + device.peerKey();
             device.mesh().introduce(JvmMachine.described("till", "{}"));

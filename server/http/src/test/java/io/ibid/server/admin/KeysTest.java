@@ -130,7 +130,7 @@ final class KeysTest {
     }
 
     @Test
-    void keys_and_revocations_survive_a_restart_and_no_key_is_stored_or_listed() throws IOException {
+    void keys_survive_a_restart_without_their_secrets_being_stored() throws IOException {
         String kept = create(
                 "'name': 'kept', 'role': 'read', 'permissions': {'read': {'everything': true}, 'remoteQuery': true}");
         String revoked = create("'name': 'Zoë / a+b; 100%', 'role': 'read'");

@@ -55,8 +55,7 @@ final class ReadSchedulerTest {
     }
 
     @Test
-    void a_statement_starts_behind_at_most_one_of_a_flood_and_an_interrupted_one_loses_no_permit()
-            throws InterruptedException {
+    void a_statement_starts_behind_at_most_one_of_a_flood() throws InterruptedException {
         StartQueue starts = new StartQueue(1);
         Lease first = starts.await(A);
         List<String> order = new CopyOnWriteArrayList<>();

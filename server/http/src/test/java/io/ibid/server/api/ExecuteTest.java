@@ -107,8 +107,7 @@ final class ExecuteTest {
         "/demo/api/v4/store/execute, true",
         "/demo/api/v5/store/execute, false"
     })
-    void version_4_is_strict_and_version_5_is_not_with_and_without_the_database_id(String path, boolean strict)
-            throws Exception {
+    void the_version_of_the_route_decides_on_strict_mode(String path, boolean strict) throws Exception {
         assertThat(server.send(server.request(path).POST(BodyPublishers.ofString("{\"statement\":\"ROWS 0 0\"}")))
                         .statusCode())
                 .isEqualTo(200);
@@ -135,8 +134,7 @@ final class ExecuteTest {
         "store/backend, 500, select",
         "store/closed, 503, select"
     })
-    void errors_of_the_database_have_their_status_and_keep_their_code_and_text(String code, int status, String type)
-            throws Exception {
+    void each_error_of_the_database_has_its_http_status(String code, int status, String type) throws Exception {
         HttpResponse<String> response =
                 server.execute("FAIL " + code + " expected FROM (line 1, column 8)\nSELECT x\n       ^");
         assertThat(response.statusCode()).isEqualTo(status);

@@ -119,7 +119,7 @@ final class LongAnswerTest {
 
     @Test
     @Tag("slow")
-    void a_client_uses_its_connection_again_after_short_statements_and_gets_another_after_long_ones() throws Exception {
+    void only_a_long_statement_costs_its_client_the_connection() throws Exception {
         try (Tuning.Scope patient = Tuning.inForce()
                 .with(ServerThreshold.HTTP_CLIENT_WATCH_MS, Wait.LIMIT_MS)
                 .install()) {

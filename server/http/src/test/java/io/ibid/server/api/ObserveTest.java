@@ -46,7 +46,7 @@ public class ObserveTest {
     }
 
     @Test
-    void an_error_before_the_first_result_has_its_status_and_a_later_one_ends_the_stream() throws Exception {
+    void an_error_is_reported_in_any_phase_of_the_stream() throws Exception {
         try (RealServer server = new RealServer(directory)) {
             for (String wrong :
                     new String[] {"SELEC", "DELETE FROM cars", "SELECT :a", "SELECT * FROM system:nothing"}) {

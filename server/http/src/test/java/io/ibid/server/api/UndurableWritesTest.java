@@ -65,8 +65,7 @@ class UndurableWritesTest {
     }
 
     @Test
-    void beyond_the_share_of_waiting_statements_a_write_keeps_its_place_and_the_next_one_is_rejected()
-            throws Exception {
+    void a_write_is_rejected_while_too_many_await_their_fsync() throws Exception {
         try (TestServer server = server(1, 3)) {
             for (int i = 1; i <= 4; i++) {
                 int count = i;

@@ -63,7 +63,7 @@ class AuditLogTest {
     }
 
     @Test
-    void a_flood_displaces_only_entries_of_its_own_credential_and_action_and_they_are_counted() {
+    void a_flood_displaces_only_its_own_entries() {
         try (Tuning.Scope scope =
                         Tuning.production().with(AUDIT_FILE_BYTES, 8_000).install();
                 RealServer server = new RealServer(folder)) {

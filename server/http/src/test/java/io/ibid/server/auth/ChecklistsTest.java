@@ -78,8 +78,7 @@ final class ChecklistsTest {
     }
 
     @Test
-    void offline_edits_and_photos_survive_an_eviction_a_restart_and_a_restore_of_the_server()
-            throws IOException, InterruptedException {
+    void offline_work_survives_a_restore_of_the_server() throws IOException, InterruptedException {
         Path backup = backUp();
         AtomicReference<String> found = ben.observe(
                 "SELECT _id FROM jobs WHERE _id IN (SELECT job FROM checks WHERE MATCH(items.text, PLAIN_QUERY('pum')))");
@@ -178,7 +177,7 @@ final class ChecklistsTest {
     }
 
     @Test
-    void counts_and_subqueries_leave_out_a_husk_and_follow_a_change_of_user() throws IOException {
+    void queries_leave_out_a_husk_until_its_document_returns() throws IOException {
         AtomicReference<String> orphans = ann.observe("SELECT _id FROM checks WHERE job NOT IN (SELECT _id FROM jobs)");
         ann.app.sync.stop();
         ann.run("UPDATE jobs APPLY minutes INCREMENT BY 15 WHERE _id = 1");

@@ -86,7 +86,7 @@ final class KeyLifeTest {
     }
 
     @Test
-    void a_revocation_applies_while_it_and_the_creation_of_a_child_wait_for_the_write_lock() {
+    void a_revocation_applies_before_it_gets_the_write_lock() {
         Principal leaked = create("leaked", null, Principal.OPERATOR);
         CompletableFuture<ApiKeys.Created> child;
         CompletableFuture<ApiKeys.Revoked> revoked;

@@ -142,8 +142,7 @@ final class KeyRotationTest {
     }
 
     @Test
-    void an_offline_login_from_before_the_rotation_gets_orders_the_menu_and_revocations_from_a_later_one()
-            throws IOException {
+    void a_login_from_before_the_rotation_syncs_with_a_later_one() throws IOException {
         Ditto offline = loggedIn("offline");
         restartServer();
         step("rotate");
@@ -159,7 +158,7 @@ final class KeyRotationTest {
     }
 
     @Test
-    void an_offline_login_from_the_overlap_links_after_the_retirement_and_an_earlier_one_does_not() throws IOException {
+    void only_logins_since_the_rotation_link_after_the_retirement() throws IOException {
         Ditto before = loggedIn("before");
         step("rotate");
         Ditto during = loggedIn("during");
@@ -181,8 +180,7 @@ final class KeyRotationTest {
     }
 
     @Test
-    void a_connected_login_from_the_overlap_drops_the_previous_ca_without_logging_in_and_gets_new_signatures()
-            throws IOException {
+    void a_connected_device_drops_the_previous_ca_without_a_login() throws IOException {
         rows(server, "INSERT INTO menu DOCUMENTS ({'_id': 'tea', 'price': 2})");
         server.call("POST", "/api/v5/auth/revocations", "{'filter':'userID = :u','args':{'u':'eve'}}");
         step("rotate");

@@ -120,7 +120,7 @@ final class MemberDevicesTest {
     }
 
     @Test
-    void after_a_restart_of_both_sides_the_device_follows_and_delivers_its_offline_work() {
+    void a_device_follows_its_memberships_after_both_sides_restart() {
         device.sync.stop();
         rows(device, "UPDATE jobs SET note = 'done'");
         device.close();
@@ -182,7 +182,7 @@ final class MemberDevicesTest {
     }
 
     @Test
-    void memberships_beyond_the_credential_sync_in_the_same_session_and_both_sides_name_the_limits() {
+    void memberships_beyond_the_credential_sync_in_the_same_session() {
         try (LogLines log = new LogLines("io.ibid").withDebug()) {
             rows(server, "INSERT INTO jobs DOCUMENTS ({'_id': '" + job(500) + "'})");
             rows(server, shareAll(0, 500, "ann"));

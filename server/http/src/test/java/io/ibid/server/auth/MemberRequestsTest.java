@@ -87,7 +87,7 @@ final class MemberRequestsTest {
     }
 
     @Test
-    void an_exchange_changes_only_the_permissions_and_needs_the_key_and_a_valid_login() throws Exception {
+    void a_valid_exchange_changes_only_the_permissions() throws Exception {
         rows(server, share("b", "ann"));
         HttpResponse<String> exchanged = device.exchange(server, ann);
         assertThat(grantOf(exchanged).withoutPermissions())
@@ -143,8 +143,7 @@ final class MemberRequestsTest {
     }
 
     @Test
-    void a_live_query_continues_with_each_change_and_shows_nothing_of_the_commit_that_removes_its_user()
-            throws Exception {
+    void a_live_query_follows_the_memberships_of_its_user() throws Exception {
         try (Events events = new Events(server, ann, "SELECT * FROM jobs ORDER BY _id")) {
             assertThat(events.next("items")).isEqualTo("[{'_id':'a'}]");
             rows(server, share("nothing", "ann"));

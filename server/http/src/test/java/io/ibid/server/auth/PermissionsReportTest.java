@@ -69,7 +69,7 @@ final class PermissionsReportTest {
     }
 
     @Test
-    void the_verdict_follows_the_sets_of_an_offline_user_and_agrees_with_what_the_user_gets() throws Exception {
+    void the_verdict_follows_the_sets_of_an_offline_user() throws Exception {
         String token = TestDevice.field(logIn("ann", TEAMS), "jwt");
         execute("INSERT INTO notes DOCUMENTS ({'_id': {'job': 'j1'}})");
         assertThat(check("ann", "j1").at("/logins/0/read/reason").asText())
@@ -118,8 +118,7 @@ final class PermissionsReportTest {
     }
 
     @Test
-    void after_a_restart_a_login_is_unknown_until_its_token_is_shown_and_an_older_token_does_not_replace_it()
-            throws Exception {
+    void after_a_restart_the_report_shows_the_newest_presented_token() throws Exception {
         TestDevice device = new TestDevice();
         accept("ann", NORTH);
         String older = device.jwt(server, "shops", "t");
@@ -254,7 +253,7 @@ final class PermissionsReportTest {
     }
 
     @Test
-    void ids_and_names_arrive_as_they_are_and_mistakes_are_named() throws Exception {
+    void the_report_validates_its_parameters() throws Exception {
         String user = "auth0|a+b &c=%41/ü#[1]";
         String token = TestDevice.field(logIn(user, NORTH), "jwt");
         assertThat(get("user", user).get("logins")).hasSize(1);

@@ -123,7 +123,7 @@ final class ProjectsGuideTest {
     }
 
     @Test
-    void a_revoked_link_admits_nobody_and_ejects_nobody_and_no_link_readmits_a_removed_member() {
+    void a_link_admits_only_newcomers_until_it_is_revoked() {
         create("Bridge");
         ann.deliver(INVITE, about("ann"));
         request(bob, "bob");

@@ -420,7 +420,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void refused_work_is_read_and_saved_elsewhere_with_its_photo_and_the_wait_for_the_server_ends() throws IOException {
+    void refused_work_can_be_saved_elsewhere_with_its_photo() throws IOException {
         Map<String, Object> token = workOffline();
         logIn("ann", "_id == 2", "_id == 2");
         restart(folder);
@@ -522,7 +522,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void an_insert_does_not_reveal_a_document_that_the_former_user_has_often_evicted_and_rewritten() {
+    void an_insert_does_not_reveal_a_crowded_document_of_the_former_user() {
         allJobs.cancel();
         for (int i = 0; i <= StoreThreshold.CROWDED_DOCUMENT_ACTORS.value(); i++) {
             run("INSERT INTO jobs DOCUMENTS ({'_id': 1, 'note': 'private'}) ON ID CONFLICT DO UPDATE");
@@ -537,7 +537,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void the_fields_join_an_evicted_version_with_a_rewritten_one_and_survive_a_copy_of_the_folder() throws IOException {
+    void the_fields_join_an_evicted_version_with_a_rewritten_one() throws IOException {
         workOffline();
         run("EVICT FROM jobs WHERE true");
         run("INSERT INTO jobs DOCUMENTS ({'_id': 1, 'again': true})");
@@ -610,7 +610,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void an_eviction_by_subscribed_waits_for_the_subscriptions_and_keeps_undelivered_work() throws IOException {
+    void an_eviction_by_subscribed_keeps_undelivered_work() throws IOException {
         Map<String, Object> token = workOffline();
         restart(folder);
         assertThatThrownBy(() -> run(EVICT)).hasMessageContaining("Register the subscriptions first");

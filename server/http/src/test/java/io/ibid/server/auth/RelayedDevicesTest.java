@@ -125,7 +125,7 @@ final class RelayedDevicesTest {
     }
 
     @Test
-    void the_server_shows_and_queries_them_and_they_see_each_others_identity() throws Exception {
+    void the_server_sees_devices_behind_a_gateway() throws Exception {
         Wait.until(() -> summary(kitchen).equals("kitchen, relayed, 3, 3, user of kitchen"));
         assertThat(summary(gateway)).isEqualTo("gateway, connected, 1, 1, user of gateway");
         assertThat(summary(server.database)).endsWith("self, 0, 0, null");

@@ -244,7 +244,7 @@ final class SharedTillTest {
     }
 
     @Test
-    void a_search_finds_the_orders_of_the_present_user_only_and_a_hidden_one_again_after_a_restart() {
+    void a_search_finds_only_the_orders_of_the_present_user() {
         String insert =
                 "INSERT INTO orders DOCUMENTS ({'_id': {'shop': '%s', 'n': %d}, 'note': '%s', 'tags': ['hot']})";
         rows(till, "CREATE FULLTEXT INDEX by_words ON orders (note)");

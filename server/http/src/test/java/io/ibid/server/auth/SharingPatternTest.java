@@ -83,7 +83,7 @@ final class SharingPatternTest {
     }
 
     @Test
-    void leaving_a_team_keeps_offline_edits_and_shares_by_name_and_a_dismissal_ends_everything() {
+    void only_a_dismissal_ends_all_rights_of_a_member() {
         editOfflineUnder(SHARE_WITH_TEAM);
         workplace.run(PAGE.block("UPDATE staff"));
         ann.deliver(SHARE_OTHER_JOB);

@@ -101,7 +101,7 @@ class UndeliveredPhotosTest {
     }
 
     @Test
-    void an_evict_without_retention_discards_the_photos_and_the_server_names_those_that_it_lacks() throws IOException {
+    void the_server_names_the_photos_that_an_eviction_has_discarded() throws IOException {
         try (FakeProvider provider = new FakeProvider();
                 RealServer server = ShopFixture.server(folder, provider);
                 Ditto till = ShopFixture.till(folder, url(server))) {
@@ -127,7 +127,7 @@ class UndeliveredPhotosTest {
     }
 
     @Test
-    void a_login_that_may_not_read_the_orders_delivers_their_photos_and_then_no_file_holds_them() throws IOException {
+    void unreadable_photos_leave_the_disk_after_their_delivery() throws IOException {
         try (FakeProvider provider = new FakeProvider();
                 RealServer server = ShopFixture.server(folder, provider)) {
             permit(provider, "ann", "1", "1");

@@ -225,7 +225,7 @@ class BackupTest {
     }
 
     @Test
-    void interrupted_renames_leave_out_the_main_database_and_the_next_restore_completes_them() throws IOException {
+    void the_next_restore_completes_interrupted_renames() throws IOException {
         Path data = temporary.resolve("data");
         List<String> ids = List.of("main", "other");
         try (RestoreStaging staging = new RestoreStaging(data, "checksum", ids)) {

@@ -331,7 +331,7 @@ class FeedsTest {
     }
 
     @Test
-    void a_failure_is_shown_and_retried_and_a_new_sink_gets_the_pending_events() throws Exception {
+    void a_new_sink_gets_the_events_that_the_old_one_failed() throws Exception {
         Tuning tuning = Tuning.production().with(FEED_BACKOFF_MS, 250);
         try (Tuning.Scope scope = tuning.install()) {
             script = request -> request.path.equals("/f") ? 302 : 204;
@@ -385,7 +385,7 @@ class FeedsTest {
     }
 
     @Test
-    void an_event_that_always_fails_is_named_and_a_skip_gives_up_only_that_one_for_good() throws Exception {
+    void a_skip_gives_up_only_the_event_that_always_fails() throws Exception {
         script = request -> request.body.length() > 1_000 ? 500 : 204;
         create("f", "", "'concurrency':4,");
         assertThat(server.call("POST", "/api/v5/feeds/f/skip", null).body()).contains("it is not failing");

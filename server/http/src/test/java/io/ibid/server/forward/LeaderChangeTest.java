@@ -389,8 +389,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void the_metrics_key_gets_the_metrics_of_the_server_that_is_asked_without_a_leader_and_nothing_else()
-            throws IOException {
+    void the_metrics_key_gets_only_the_metrics_of_the_asked_server() throws IOException {
         String key = "a-key-for-metrics-only";
         Node node = cluster.start(options -> options.metricsKey(key));
         assertThat(node.send(node.statement(key, SELECT)).join().statusCode()).isEqualTo(401);

@@ -212,7 +212,7 @@ class LogRequestTest {
     }
 
     @Test
-    void a_device_that_was_away_answers_once_and_what_it_tells_of_itself_leaves_the_request_alone() throws Exception {
+    void a_device_that_was_away_answers_a_request_once() throws Exception {
         String peer;
         try (Ditto ditto = appBesideServer("app")) {
             peer = key(ditto);

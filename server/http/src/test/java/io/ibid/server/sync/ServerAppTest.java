@@ -121,7 +121,7 @@ class ServerAppTest {
     }
 
     @Test
-    void a_wrong_token_is_a_value_of_the_login_and_nothing_syncs_until_a_right_one_comes() throws Exception {
+    void nothing_syncs_until_the_app_has_a_valid_token() throws Exception {
         AtomicReference<String> token = new AtomicReference<>("wrong");
         BlockingQueue<DittoException> refusals = new LinkedBlockingQueue<>();
         try (Ditto ditto = app("app")) {

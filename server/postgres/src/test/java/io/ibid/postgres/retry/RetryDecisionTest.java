@@ -95,7 +95,7 @@ class RetryDecisionTest {
     }
 
     @Test
-    void retries_run_by_time_after_their_parents_and_the_earlier_writes_of_their_document() {
+    void retries_run_by_time_after_the_writes_that_they_depend_on() {
         List<RetryOrder.Write> writes = List.of(
                 new RetryOrder.Write(id(1), key(1), 40, List.of()),
                 new RetryOrder.Write(id(2), key(1), 5, List.of()),

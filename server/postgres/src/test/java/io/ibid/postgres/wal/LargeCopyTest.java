@@ -54,7 +54,7 @@ class LargeCopyTest {
     }
 
     @Test
-    void a_row_beyond_the_heap_is_skipped_by_the_copy_and_the_stream_until_it_is_shortened() throws Exception {
+    void a_row_beyond_the_heap_is_skipped_until_it_is_shortened() throws Exception {
         fill(2);
         database.execute("UPDATE t SET note = repeat('x', 300 << 20) WHERE n = 2");
         assertThat(server("copy").output()).contains("{\"n\":1,\"total\":1}");

@@ -106,7 +106,7 @@ public final class Cursors {
             case Plan.Scan scan -> scan(scan, null, null);
             case Plan.SystemScan scan -> withOwnFields(systemScan(scan), scan);
             case Plan.IdScan scan -> idScan(scan, null, scan);
-            case Plan.IndexScan scan -> indexScan(scan, mayMeetAgain(scan) ? new SeenIds(scope) : null, scan);
+            case Plan.IndexScan scan -> indexScan(scan, mayRepeatDocuments(scan) ? new SeenIds(scope) : null, scan);
             case Plan.SearchScan scan -> searchScan(scan, null, scan);
             case Plan.UnionScan union -> {
                 SeenIds seen = new SeenIds(scope);
@@ -195,7 +195,7 @@ public final class Cursors {
      * Returns whether the statement may move a document to a position that it reads later. A single scan of one span
      * reads a snapshot, so it never meets a document twice.
      */
-    private static boolean mayMeetAgain(Plan.IndexScan scan) {
+    private static boolean mayRepeatDocuments(Plan.IndexScan scan) {
         boolean isOneScan = scan.spans() instanceof Plan.Spans.Known(List<Span> spans)
                 && spans.size() == 1
                 && !scan.order().stable();

@@ -83,7 +83,7 @@ public class ParserTest {
 
     @Test
     @Tag("slow")
-    void chains_of_and_and_or_may_be_long() {
+    void long_chains_of_operators_are_parsed() {
         Parser.parse("SELECT a" + " AND a".repeat(100_000));
         Parser.parse("SELECT a" + " OR a".repeat(100_000));
         Parser.parse("SELECT a IN (1" + ", 1".repeat(200_000) + ")");

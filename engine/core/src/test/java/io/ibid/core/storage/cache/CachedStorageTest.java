@@ -172,7 +172,7 @@ final class CachedStorageTest {
     }
 
     @Test
-    void what_lies_before_damage_is_read_and_whoever_goes_on_meets_it() {
+    void damage_is_detected_only_when_a_read_reaches_it() {
         byte[] damaged = key(30);
         Storage storage = new CachedStorage(new DamagedStorage(damaged), allowing(1_000_000), TABLE);
         write(storage, 100);

@@ -141,7 +141,7 @@ class ReconciliationTest {
 
     @Test
     @Tag("slow")
-    void whatever_bytes_come_they_are_ranges_or_malformed_and_ranges_out_of_order_are_refused() {
+    void malformed_ranges_are_refused() {
         SplittableRandom random = new SplittableRandom(5);
         ItemSet.Builder builder = new ItemSet.Builder();
         for (int i = 0; i < 100; i++) {

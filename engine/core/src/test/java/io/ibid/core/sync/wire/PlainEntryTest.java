@@ -266,7 +266,7 @@ final class PlainEntryTest {
 
     /** The first entry fills the dictionaries, so that damage to the second can also swap paths and actors. */
     @Test
-    void the_short_path_accepts_and_rejects_the_same_damaged_entries_as_the_general_one() {
+    void the_short_path_treats_damaged_entries_like_the_general_one() {
         Tuning general = Tuning.production().with(StoreThreshold.PLAIN_DOCUMENT_SLOTS, 0);
         int rejected = 0;
         int plainOnes = 0;

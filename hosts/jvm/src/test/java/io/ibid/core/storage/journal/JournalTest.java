@@ -162,7 +162,7 @@ class JournalTest {
 
     @Test
     @Tag("slow")
-    void every_flipped_bit_of_an_entry_is_refused_by_file_and_byte_and_corrected_by_a_salvage() throws IOException {
+    void every_flipped_bit_of_an_entry_is_refused_until_a_salvage() throws IOException {
         PowerCutFolder folder = groups(12, 4 << 10);
         assertThat(folder.names()).hasSizeGreaterThan(1);
         for (String name : folder.names()) {
@@ -186,7 +186,7 @@ class JournalTest {
     }
 
     @Test
-    void a_bad_block_is_damage_among_the_entries_a_doubt_at_their_end_and_harmless_behind_it() throws IOException {
+    void the_position_of_a_bad_block_decides_whether_it_is_damage() throws IOException {
         for (int block = 0; block < 16; block++) {
             PowerCutFolder folder = groups(12, 64 << 10);
             int at = block * Block.BYTES;

@@ -78,7 +78,7 @@ final class MdnsLinuxTest {
     }
 
     @Test
-    void the_limit_leaves_out_containers_and_unconfigured_interfaces_and_then_the_newest() throws Exception {
+    void the_limit_omits_the_least_useful_interfaces() throws Exception {
         host.connect("spare", "annex", "fe80::2/64");
         host.connect("wlan0", "annex", "fd02::2/64");
         for (int i = 1; i <= 30; i++) {

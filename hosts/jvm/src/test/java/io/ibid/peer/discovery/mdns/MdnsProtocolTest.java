@@ -148,8 +148,7 @@ public final class MdnsProtocolTest {
     @ParameterizedTest
     @ValueSource(ints = {30, 100, 119, 130, 1_000, 3_600})
     @Tag("slow")
-    void after_an_outage_that_no_interface_notices_peers_hear_each_other_within_its_length_or_a_minute(int seconds)
-            throws IOException {
+    void peers_rediscover_each_other_soon_after_a_silent_outage(int seconds) throws IOException {
         start(4);
         run(300_000);
         peers.subList(2, 4).forEach(peer -> peer.segment = 1);

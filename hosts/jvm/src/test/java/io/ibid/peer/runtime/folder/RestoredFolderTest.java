@@ -118,7 +118,7 @@ class RestoredFolderTest {
     }
 
     @Test
-    void a_backup_that_is_put_back_and_written_to_loses_nothing_and_nothing_of_it_is_dropped() throws Exception {
+    void writes_to_a_restored_folder_merge_with_all_earlier_ones() throws Exception {
         Path backup = temporary.resolve("backup");
         try (OpenDatabase other = open(null)) {
             try (OpenDatabase one = open(folder())) {
@@ -168,7 +168,7 @@ class RestoredFolderTest {
 
     @Test
     @Tag("slow")
-    void two_processes_that_meet_with_one_device_key_both_become_other_stores() throws Exception {
+    void two_processes_that_connect_with_one_device_key_both_become_other_stores() throws Exception {
         Path copy = temporary.resolve("copy");
         open(folder()).close();
         copy(folder(), copy);

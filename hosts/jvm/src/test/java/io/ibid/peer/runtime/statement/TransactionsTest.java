@@ -78,7 +78,7 @@ class TransactionsTest {
 
     @Test
     @Tag("slow")
-    void one_that_executes_nothing_for_too_long_is_rolled_back_and_the_next_writer_goes_on() throws Exception {
+    void an_idle_transaction_is_rolled_back_for_the_next_writer() throws Exception {
         run(CHECK_OFTEN);
         CountDownLatch waiting = new CountDownLatch(1);
         CountDownLatch written = new CountDownLatch(1);

@@ -35,7 +35,7 @@ class WorkerPoolTest {
     }
 
     @Test
-    void a_write_from_elsewhere_is_on_the_disk_and_published_without_a_change_of_thread() throws Exception {
+    void a_write_from_elsewhere_stays_on_one_thread_until_it_is_published() throws Exception {
         workers.run(this::note, written -> {
             note();
             syncs.run(this::note, synced -> {
@@ -56,7 +56,7 @@ class WorkerPoolTest {
     }
 
     @Test
-    void a_lock_passes_from_work_to_work_while_the_loop_is_busy_and_the_outcomes_keep_their_order() {
+    void a_lock_passes_in_order_while_the_loop_is_busy() {
         Queue<Integer> outcomes = new ConcurrentLinkedQueue<>();
 
         loop.runSoon(() -> {

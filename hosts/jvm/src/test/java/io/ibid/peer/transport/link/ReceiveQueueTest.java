@@ -20,8 +20,7 @@ import org.junit.jupiter.api.Test;
 class ReceiveQueueTest {
     @Test
     @Tag("slow")
-    void a_transfer_queues_one_frame_for_the_loops_own_thread_and_its_reader_ends_without_the_loop()
-            throws InterruptedException {
+    void a_transfer_queues_at_most_one_frame_for_the_loop() throws InterruptedException {
         BlockingQueue<Runnable> loop = new LinkedBlockingQueue<>();
         BlockingQueue<Runnable> borrowed = new LinkedBlockingQueue<>();
         CountDownLatch ended = new CountDownLatch(1);

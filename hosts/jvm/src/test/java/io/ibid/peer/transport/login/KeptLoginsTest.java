@@ -99,7 +99,7 @@ class KeptLoginsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {2, 20_000, -2, -20_000})
-    void a_login_that_was_made_under_a_wrong_date_is_valid_before_and_after_the_correction(long daysBehind) {
+    void a_login_made_under_a_wrong_date_survives_the_correction(long daysBehind) {
         long trueMs = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(daysBehind);
         ServerLogin login = login(trueMs, ServerLogin.Lifetime.of(CLOCK, HOUR_MS, HOUR_MS));
 

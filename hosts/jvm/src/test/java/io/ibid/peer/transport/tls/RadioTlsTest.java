@@ -129,7 +129,7 @@ class RadioTlsTest {
     }
 
     @Test
-    void a_resumed_session_proves_only_the_key_the_permissions_and_the_dates_of_its_certificate() throws Exception {
+    void a_resumed_session_proves_only_what_its_certificate_says() throws Exception {
         Grant expired = MockIdentityService.grant(Permissions.ALL, 0);
         dialler.use(server.issue(dialler.name, expired)).dial(listener, RADIO);
         TappedLink resumed = dialler.dial(listener, RADIO);

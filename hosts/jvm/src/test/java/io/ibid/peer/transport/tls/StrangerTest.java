@@ -84,7 +84,7 @@ class StrangerTest {
     }
 
     @Test
-    void another_credential_gets_a_challenge_and_an_alert_and_both_sides_name_the_cause() throws Exception {
+    void both_sides_name_the_cause_of_a_rejected_credential() throws Exception {
         for (Carrier carrier : List.of(LAN, RADIO)) {
             assertRejected(
                     new Device(SharedKey.parse(SharedKey.generatePem())).dial(new Device(KEY), carrier),

@@ -26,7 +26,7 @@ class LocalStateTest {
     private Path temporary;
 
     @Test
-    void an_update_is_fsynced_and_readable_when_it_returns_and_makes_no_commit() {
+    void an_update_is_durable_without_a_commit() {
         try (OpenDatabase database =
                 OpenDatabase.open(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(temporary, "t")))) {
             BlockingLocalState state = database.localState();

@@ -227,7 +227,7 @@ class SelfSalvageTest {
     }
 
     @Test
-    void damage_that_sync_meets_first_strands_nothing() throws IOException {
+    void damage_that_sync_detects_first_strands_nothing() throws IOException {
         till.order(0, 60);
         till.device.close();
         spoilMiddleOfLargestTable(2);

@@ -113,7 +113,7 @@ public class FileListingTest {
         "350, end, 32, true",
         "350, end, 34, true"
     })
-    void namesAndSizesProveMostDamageAndReadingFindsTheRest(int length, String part, int size, boolean isProven) {
+    void damageThatTheListingMissesFailsTheRead(int length, String part, int size, boolean isProven) {
         write("d/a", length, true);
         String key = "d/a/" + part;
         if (size < 0) {
