@@ -5,10 +5,10 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
+import io.ibid.peer.sdk.AttachmentTokenAccessor;
 import io.ibid.peer.sdk.FieldPath;
 import io.ibid.peer.sdk.PlainValues;
-import io.ibid.peer.sdk.TokenAccessor;
-import io.ibid.runtime.attachment.Token;
+import io.ibid.runtime.attachment.AppAttachmentToken;
 import io.ibid.serialization.DittoCborSerializable;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DittoAttachmentToken {
     static {
-        TokenAccessor.install(object -> switch (object) {
+        AttachmentTokenAccessor.install(object -> switch (object) {
             case DittoAttachmentToken token -> token.value;
             case DittoAttachment attachment -> attachment.getToken().value;
             default -> null;
@@ -49,7 +49,7 @@ public final class DittoAttachmentToken {
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static DittoAttachmentToken of(Map<String, ?> token) throws DittoException {
         try {
-            Token parsed = Token.parse(PlainValues.unmapped(token, FieldPath.ROOT));
+            AppAttachmentToken parsed = AppAttachmentToken.parse(PlainValues.unmapped(token, FieldPath.ROOT));
             if (parsed != null) {
                 return of(parsed.id(), parsed.length(), parsed.metadata());
             }

@@ -7,9 +7,9 @@ import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.attachment.AttachmentStore;
 import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.sdk.PlainValues;
+import io.ibid.runtime.attachment.AppAttachmentToken;
 import io.ibid.runtime.attachment.AttachmentFetch;
 import io.ibid.runtime.attachment.PinnedBlob;
-import io.ibid.runtime.attachment.Token;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -65,7 +65,7 @@ final class StoreAttachments {
     private static DittoAttachment create(Supplier<HeldBlob> adding, @Nullable Map<String, ?> metadata)
             throws DittoException {
         try {
-            Value.Struct noted = Token.checkedMetadata(PlainValues.arguments(metadata));
+            Value.Struct noted = AppAttachmentToken.checkedMetadata(PlainValues.arguments(metadata));
             HeldBlob content = MainThread.callOff(adding);
             return new DittoAttachment(content, DittoAttachmentToken.of(content.id(), content.length(), noted));
         } catch (IbidException e) {

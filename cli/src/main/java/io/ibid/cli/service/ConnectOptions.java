@@ -9,7 +9,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.transport.login.BlockingLogins;
-import io.ibid.peer.transport.login.UserToken;
+import io.ibid.peer.transport.login.DevelopmentTokenFile;
 import io.ibid.peer.transport.stream.Loopback;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.tls.TrustedCertificates;
@@ -167,7 +167,7 @@ final class ConnectOptions {
             throw CommandFailure.usage((login != null ? "--login" : "--ca") + " can only be used with --connect URL");
         }
         Supplier<Optional<String>> localToken =
-                givenToken == null ? UserToken.ofThisProcess()::find : () -> Optional.of(givenToken);
+                givenToken == null ? DevelopmentTokenFile.ofThisProcess()::find : () -> Optional.of(givenToken);
         Supplier<Logins.Secret> byProvider =
                 login == null ? null : Configuration.renewed(command, "--login", login, ConnectOptions::parseLogin);
         TrustedCertificates trust = trust();
@@ -178,8 +178,9 @@ final class ConnectOptions {
             database.sync().presentToken(localToken);
             BlockingLogins logins = database.sync().logins();
             for (ServerAddress server : servers) {
-                Supplier<Optional<String>> token =
-                        givenToken == null ? () -> UserToken.ofThisProcess().findFor(server) : localToken;
+                Supplier<Optional<String>> token = givenToken == null
+                        ? () -> DevelopmentTokenFile.ofThisProcess().findFor(server)
+                        : localToken;
                 Supplier<Logins.Secret> byToken =
                         () -> new Logins.Secret(Logins.DEVELOPMENT, token.get().orElse(NO_TOKEN));
                 logins.use(server, byProvider == null ? byToken : byProvider);

@@ -5,7 +5,7 @@ import io.ibid.cli.options.Address;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.sync.SyncControl;
-import io.ibid.peer.transport.login.UserToken;
+import io.ibid.peer.transport.login.DevelopmentTokenFile;
 import io.ibid.server.ServerOptions;
 import io.ibid.server.tls.TlsChoice;
 import io.ibid.transfer.message.CommandFailure;
@@ -104,7 +104,7 @@ public final class PeerCommand implements Callable<Integer> {
                     listener.developmentToken(
                             givenToken != null
                                     ? givenToken
-                                    : UserToken.ofThisProcess().provide());
+                                    : DevelopmentTokenFile.ofThisProcess().provide());
                 }
                 process.http(listener);
             }

@@ -7,7 +7,7 @@ import io.ibid.cluster.node.ClusterNode;
 import io.ibid.cluster.node.NodeOptions;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.transport.login.UserToken;
+import io.ibid.peer.transport.login.DevelopmentTokenFile;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
@@ -116,7 +116,7 @@ public final class ServeCommand implements Callable<Integer> {
     private ServerOptions withDefaultToken(ServerOptions server) {
         return namesLogins(server)
                 ? server
-                : server.defaultToken(UserToken.ofThisProcess().provide());
+                : server.defaultToken(DevelopmentTokenFile.ofThisProcess().provide());
     }
 
     /** Keeps the peer port of a server without any option for logins on this machine. */

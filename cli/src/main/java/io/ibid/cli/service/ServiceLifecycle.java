@@ -4,7 +4,7 @@ import io.ibid.cli.options.Address;
 import io.ibid.cli.terminal.Console;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.transport.login.UserToken;
+import io.ibid.peer.transport.login.DevelopmentTokenFile;
 import io.ibid.peer.transport.tls.Pem;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
@@ -118,7 +118,7 @@ final class ServiceLifecycle implements AutoCloseable {
         }
         CountDownLatch closed = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(closed), "ibid-shutdown"));
-        UserToken token = UserToken.ofThisProcess();
+        DevelopmentTokenFile token = DevelopmentTokenFile.ofThisProcess();
         if (hasDefaultToken && Files.exists(token.file())) {
             err.println("Until the database has a provider, devices log in with the token in " + token.file());
         }

@@ -4,7 +4,7 @@ import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.transport.login.UserToken;
+import io.ibid.peer.transport.login.DevelopmentTokenFile;
 import io.ibid.server.tls.TlsChoice;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +28,7 @@ public final class HelidonHttpListener implements HttpListener {
     private static @Nullable String developmentToken(HttpOptions options) {
         return options.developmentToken() != null || !options.takesPeers() || TlsChoice.isExposed(options.host())
                 ? options.developmentToken()
-                : UserToken.ofThisProcess().provide();
+                : DevelopmentTokenFile.ofThisProcess().provide();
     }
 
     /**

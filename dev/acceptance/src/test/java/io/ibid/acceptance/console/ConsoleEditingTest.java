@@ -7,7 +7,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.transport.login.UserToken;
+import io.ibid.peer.transport.login.DevelopmentTokenFile;
 import io.ibid.runtime.statement.ExecuteOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -268,7 +268,7 @@ class ConsoleEditingTest {
                     "INSERT INTO seats DOCUMENTS ({'_id': 1, 'guest': {'code': 'text'}, 'place': 'aisle'}), ({'_id': 2})");
             browser.open(main, "/data/seats?conflicts=only");
             browser.awaitText("No document matches");
-            device.sync().presentToken(UserToken.ofThisProcess()::find);
+            device.sync().presentToken(DevelopmentTokenFile.ofThisProcess()::find);
             device.sync().start(List.of(), List.of(main.process().peerAddress()));
             seats.awaitIds("1");
         }

@@ -8,7 +8,7 @@ import io.ibid.cli.Main;
 import io.ibid.cli.demo.Cable;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.login.UserToken;
+import io.ibid.peer.transport.login.DevelopmentTokenFile;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.testbed.Fields;
 import io.ibid.testbed.LocalPostgres;
@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  */
 final class Shop implements AutoCloseable {
     /** The option with which a server process admits the shop's devices, which log in as guests. */
-    static final String GUEST_TOKEN = "--dev-token=" + UserToken.ofThisProcess().provide();
+    static final String GUEST_TOKEN =
+            "--dev-token=" + DevelopmentTokenFile.ofThisProcess().provide();
 
     static final String REJECTIONS = "connector_rejections";
 

@@ -174,7 +174,7 @@ class KillTest {
                     .filter(writer -> writer.isWaitingSince(frozenNs))
                     .count();
             long unitBytes =
-                    cables.stream().mapToLong(SlowCable::contentUnderWay).sum();
+                    cables.stream().mapToLong(SlowCable::unitBytesInFlight).sum();
             if (writes > 0 && unitBytes > 0) {
                 victim.kill();
                 if (random.nextBoolean()) { // what it had sent arrives after its death

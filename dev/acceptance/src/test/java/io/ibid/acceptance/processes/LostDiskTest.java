@@ -10,7 +10,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldBlob;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.FileTree;
-import io.ibid.peer.transport.login.UserToken;
+import io.ibid.peer.transport.login.DevelopmentTokenFile;
 import io.ibid.runtime.statement.ExecuteOptions;
 import io.ibid.runtime.statement.Execution;
 import io.ibid.testkit.Wait;
@@ -151,7 +151,7 @@ class LostDiskTest {
     private int runTill(Child server, String name) throws InterruptedException {
         try (OpenDatabase till = OpenDatabase.open(DatabaseOptions.peer(folder.resolve(name), "demo"))) {
             till.sync().expectRemotePeer(true);
-            till.sync().presentToken(UserToken.ofThisProcess()::find);
+            till.sync().presentToken(DevelopmentTokenFile.ofThisProcess()::find);
             till.sync().start(List.of(), List.of(server.peerAddress()));
             for (int number = 0; ; number++) {
                 if (!sell(till, name + number, PHOTO_BYTES.get(number % PHOTO_BYTES.size()))) {

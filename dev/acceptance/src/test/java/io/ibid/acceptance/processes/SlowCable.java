@@ -18,7 +18,7 @@ final class SlowCable implements AutoCloseable {
     private static final int CONTENT_BYTES_MIN = 512;
 
     private final Cable cable;
-    private final AtomicLong contentUnderWay = new AtomicLong();
+    private final AtomicLong unitBytesInFlight = new AtomicLong();
     private volatile int delayMsMax;
     private volatile boolean held;
     private volatile boolean cut;
@@ -61,8 +61,8 @@ final class SlowCable implements AutoCloseable {
     }
 
     /** Returns the bytes of units that were sent and not delivered. The count is exact while the cable is held. */
-    long contentUnderWay() {
-        return contentUnderWay.get();
+    long unitBytesInFlight() {
+        return unitBytesInFlight.get();
     }
 
     /** How many links were made since the start, those that broke included. */
@@ -88,7 +88,7 @@ final class SlowCable implements AutoCloseable {
 
     private void forward(byte[] buffer, int length, OutputStream out) throws IOException {
         int content = length >= CONTENT_BYTES_MIN ? length : 0;
-        contentUnderWay.addAndGet(content);
+        unitBytesInFlight.addAndGet(content);
         try {
             int delayMs = delayMsMax;
             pause(delayMs == 0 ? 0 : ThreadLocalRandom.current().nextInt(delayMs + 1));
@@ -100,7 +100,7 @@ final class SlowCable implements AutoCloseable {
             }
             out.write(buffer, 0, length);
         } finally {
-            contentUnderWay.addAndGet(-content);
+            unitBytesInFlight.addAndGet(-content);
         }
     }
 

@@ -51,7 +51,7 @@ public final class ServerBenchmarks {
                 new UnconcernedBenchmark("fanout/unpermitted", Filter.PERMISSIONS, 30, 300, 10_000, KEEPALIVE),
                 new BroadcastBenchmark("fanout/all", 1_000, 100),
                 new ReconnectStormBenchmark("fanout/reconnect-storm", 10_000),
-                new ShareBenchmark("sharing/share", 10_000, 1_000_000, 16),
+                new SharingBenchmark("sharing/share", 10_000, 1_000_000, 16),
                 new UnchangedSetsBenchmark("sharing/unconcerned", 1_000, Duration.ofSeconds(2)));
     }
 }

@@ -11,6 +11,6 @@ public final class WireBenchmarks {
         return List.of(
                 new PastWritersBenchmark("wire/past-writers", 1_000),
                 new ForeignChangesBenchmark("wire/foreign-changes", 100_000),
-                new MeetingBenchmark("mesh/meeting", 32, 100));
+                new ReconnectionBenchmark("mesh/meeting", 32, 100));
     }
 }

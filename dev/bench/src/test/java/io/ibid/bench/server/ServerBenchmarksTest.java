@@ -171,7 +171,7 @@ final class ServerBenchmarksTest {
     @Test
     @Tag("long")
     void a_share_reaches_a_real_device() throws IOException, InterruptedException {
-        List<Measurement> lines = new ShareBenchmark("share", 1_200, 6_000, 2).run(Settings.trial(folder));
+        List<Measurement> lines = new SharingBenchmark("share", 1_200, 6_000, 2).run(Settings.trial(folder));
 
         assertThat(lines).extracting(Measurement::bench).containsExactly("share", "share-cpu");
         assertThat(lines)

@@ -31,7 +31,7 @@ class WireBenchmarksTest {
     @Tag("long")
     void past_and_concurrent_writers_are_measured_in_bytes() throws Exception {
         assertThat(value(new PastWritersBenchmark("wire/test", 20))).isBetween(20.0, 120.0);
-        assertThat(value(new MeetingBenchmark("mesh/test", 5, 10))).isPositive();
+        assertThat(value(new ReconnectionBenchmark("mesh/test", 5, 10))).isPositive();
     }
 
     private double value(Benchmark benchmark) throws IOException, InterruptedException {

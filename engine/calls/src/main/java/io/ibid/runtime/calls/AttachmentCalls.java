@@ -7,11 +7,11 @@ import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.Engine;
 import io.ibid.runtime.Offloaded;
+import io.ibid.runtime.attachment.AppAttachmentToken;
 import io.ibid.runtime.attachment.AttachmentDriver;
 import io.ibid.runtime.attachment.AttachmentFetch;
 import io.ibid.runtime.attachment.BlobUpload;
 import io.ibid.runtime.attachment.PinnedBlob;
-import io.ibid.runtime.attachment.Token;
 import java.util.function.Consumer;
 
 /** The calls that create, fetch, read and release the attachments of {@link AttachmentHandles}. Loop only. */
@@ -87,7 +87,7 @@ final class AttachmentCalls {
     }
 
     private void fetch(Call watch) {
-        Token token = Token.require(watch.arguments().get("token"));
+        AppAttachmentToken token = AppAttachmentToken.require(watch.arguments().get("token"));
         FetchEvents events = new FetchEvents(watch, token, handles.reserve(watch));
         watch.onCancel(driver.fetch(token.id(), token.length(), Runnable::run, events)::close);
     }
@@ -120,7 +120,7 @@ final class AttachmentCalls {
         }
     }
 
-    private record FetchEvents(Call watch, Token token, AttachmentHandles.Handle handle)
+    private record FetchEvents(Call watch, AppAttachmentToken token, AttachmentHandles.Handle handle)
             implements AttachmentFetch.Observer {
         @Override
         public void progress(long bytes, long length) {

@@ -4,8 +4,8 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
+import io.ibid.runtime.attachment.AppAttachmentToken;
 import io.ibid.runtime.attachment.PinnedBlob;
-import io.ibid.runtime.attachment.Token;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +50,7 @@ public final class AttachmentHandles {
 
     /** Answers {@code attachments.create}. {@code add} stores the data, and then calls one of its arguments on the loop. */
     public void create(Call request, BiConsumer<Consumer<PinnedBlob>, Consumer<Throwable>> add) {
-        Value.Struct metadata = Token.checkedMetadata(request.struct("metadata"));
+        Value.Struct metadata = AppAttachmentToken.checkedMetadata(request.struct("metadata"));
         Handle handle = reserve(request);
         add.accept(
                 blob -> {

@@ -1,7 +1,7 @@
 package io.ibid.runtime.calls;
 
+import io.ibid.runtime.attachment.AppAttachmentToken;
 import io.ibid.runtime.attachment.AttachmentDriver;
-import io.ibid.runtime.attachment.Token;
 
 /** The watch {@code attachments.pin}, which gives a client's handle its blob, also with a new leading tab. Loop only. */
 record AttachmentPins(AttachmentDriver attachments, AttachmentHandles handles) {
@@ -11,7 +11,7 @@ record AttachmentPins(AttachmentDriver attachments, AttachmentHandles handles) {
 
     /** The handle replaces one that a fetch has filled, and is released with the watch. */
     private void watch(Call pin) {
-        Token token = Token.require(pin.arguments().get("token"));
+        AppAttachmentToken token = AppAttachmentToken.require(pin.arguments().get("token"));
         boolean wasAdded = pin.flag("wasAdded");
         handles.release(pin); // the former pin ends in a later task, so the blob stays pinned
         AttachmentHandles.Handle handle = handles.reserve(pin);

@@ -277,13 +277,13 @@ final class Roster {
      * invents them.
      */
     private void evict() {
-        FairShare<Node> tree = new FairShare<>();
-        Map<Node, FairShare<Node>.Branch> branches = new LinkedHashMap<>();
+        MaxMinBudget<Node> tree = new MaxMinBudget<>();
+        Map<Node, MaxMinBudget<Node>.Branch> branches = new LinkedHashMap<>();
         search(
                 node -> true,
                 (parent, node) -> branches.put(
                         node, branches.getOrDefault(parent, tree.root()).add(node, node.size())));
-        Map<PeerKey, FairShare<Node>.Branch> bySource = new LinkedHashMap<>();
+        Map<PeerKey, MaxMinBudget<Node>.Branch> bySource = new LinkedHashMap<>();
         for (Node node : nodes.values()) {
             if (node.search != searches) {
                 bySource.computeIfAbsent(node.heldFrom, source -> tree.root().add(null, 0))

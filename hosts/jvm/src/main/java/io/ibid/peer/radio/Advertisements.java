@@ -16,7 +16,7 @@ final class Advertisements {
     record Heard(int prefix, String handle, int rssi) {}
 
     private final RadioTokens tokens;
-    private final TokenOrigins origins = new TokenOrigins();
+    private final RadioTokenOrigins origins = new RadioTokenOrigins();
     private final Set<Heard> queued = new LinkedHashSet<>();
     private final Map<String, Long> strangersHeardMs = new HashMap<>();
 

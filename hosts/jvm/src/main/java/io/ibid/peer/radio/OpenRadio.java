@@ -178,7 +178,7 @@ final class OpenRadio {
     /** Serves an accepted stream, which begins with a probe or with TLS. Blocks. */
     private void serve(RadioPipe pipe) {
         try {
-            if (!TokenProbe.tryRespond(pipe, tokens)) {
+            if (!RadioTokenProbe.tryRespond(pipe, tokens)) {
                 context.transport().attachRadio(pipe, context.acceptor());
             }
         } catch (IOException ended) {

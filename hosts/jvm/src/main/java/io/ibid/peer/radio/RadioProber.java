@@ -123,7 +123,7 @@ final class RadioProber {
             }
             Platform.current().startIo("ibid-radio-probe", () -> {
                 try {
-                    prefix.complete(TokenProbe.request(streams.add(handle, stream), tokens));
+                    prefix.complete(RadioTokenProbe.request(streams.add(handle, stream), tokens));
                 } catch (IOException | RuntimeException failed) {
                     prefix.completeExceptionally(failed);
                 }

@@ -18,7 +18,7 @@ import io.ibid.peer.transport.http.WebClient;
 import io.ibid.peer.transport.link.OpenLinks;
 import io.ibid.peer.transport.link.PeerAuthenticator;
 import io.ibid.peer.transport.link.Rejections;
-import io.ibid.peer.transport.link.ShownToken;
+import io.ibid.peer.transport.link.ShownLoginToken;
 import io.ibid.peer.transport.link.SocketWire;
 import io.ibid.peer.transport.link.WebSocketWire;
 import io.ibid.peer.transport.link.Wire;
@@ -34,13 +34,13 @@ import io.ibid.peer.transport.stream.Sockets;
 import io.ibid.peer.transport.stream.StreamLine;
 import io.ibid.peer.transport.stream.TcpConnection;
 import io.ibid.peer.transport.tls.Authorities;
+import io.ibid.peer.transport.tls.DevelopmentTokenProof;
 import io.ibid.peer.transport.tls.Identity;
 import io.ibid.peer.transport.tls.P256Signatures;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.peer.transport.tls.ServerTrust;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.peer.transport.tls.Tls;
-import io.ibid.peer.transport.tls.TokenProof;
 import io.ibid.peer.transport.tls.TunnelTls;
 import io.ibid.runtime.link.ServerAddress;
 import io.ibid.runtime.login.LoginHost;
@@ -250,8 +250,9 @@ public final class Transport implements Links, AutoCloseable {
     public void presentToken(Supplier<Optional<String>> token) {
         byte[] ownKey = PeerKey.parse(peerKey).bytes();
         authenticator()
-                .presentToken(() ->
-                        token.get().map(text -> TokenProof.of(text, ownKey)).orElse(new byte[0]));
+                .presentToken(() -> token.get()
+                        .map(text -> DevelopmentTokenProof.of(text, ownKey))
+                        .orElse(new byte[0]));
     }
 
     /**
@@ -481,7 +482,7 @@ public final class Transport implements Links, AutoCloseable {
 
     private void dialServer(ServerAddress server, Dialler dialler) throws IOException {
         Loopback.requireUnlessSecure(server);
-        ShownToken token = new ShownToken(logins, server, logins.awaitToken(server));
+        ShownLoginToken token = new ShownLoginToken(logins, server, logins.awaitToken(server));
         links.start(WebSocketWire.dial(web, server, token), true, token, dialler::connected);
     }
 

@@ -140,7 +140,7 @@ final class RadioThresholdTest {
     }
 
     private void aReplayGetsOnlyEverySecondDial() {
-        TokenOrigins origins = new TokenOrigins();
+        RadioTokenOrigins origins = new RadioTokenOrigins();
         byte[] token = tokens.next();
         assertThat(origins.handleToDial(token, 7, "origin", 0)).isEqualTo("origin");
         origins.onDialFailed(8);

@@ -127,7 +127,10 @@ public final class PlainValues {
             case Collection<?> elements when isStandard(elements) -> false;
             case Iterable<?> range when range.getClass().getName().startsWith("kotlin.") -> false;
             case Object[] elements -> false;
-            default -> !Times.isTime(object) && !ValueAccessor.isValue(object) && TokenAccessor.tokenOf(object) == null;
+            default ->
+                !Times.isTime(object)
+                        && !ValueAccessor.isValue(object)
+                        && AttachmentTokenAccessor.tokenOf(object) == null;
         };
     }
 
@@ -157,7 +160,7 @@ public final class PlainValues {
         if (content != null) {
             return content;
         }
-        Value token = TokenAccessor.tokenOf(object);
+        Value token = AttachmentTokenAccessor.tokenOf(object);
         if (token != null) {
             return token;
         }

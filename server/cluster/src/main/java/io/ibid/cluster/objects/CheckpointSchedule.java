@@ -34,7 +34,7 @@ public record CheckpointSchedule(Duration interval, boolean waitsForGrowth) {
     /**
      * What the leader knows of a database's checkpoints.
      *
-     * @param count how many checkpoints there are, up to {@link Checkpoints#KEPT}
+     * @param count how many checkpoints there are, up to {@link ClusterCheckpoints#KEPT}
      * @param age the age of the newest one
      * @param isOutdated whether a write or very many reads have followed the newest one
      * @param holdsErasedBlob whether a checkpoint or the log may still hold an erased blob
@@ -61,7 +61,7 @@ public record CheckpointSchedule(Duration interval, boolean waitsForGrowth) {
         if (!waitsForGrowth) {
             return Reason.INTERVAL;
         }
-        if (coverage.count() < Checkpoints.KEPT) {
+        if (coverage.count() < ClusterCheckpoints.KEPT) {
             return Reason.TOO_FEW;
         }
         if (coverage.age().compareTo(MAX_AGE) >= 0) {

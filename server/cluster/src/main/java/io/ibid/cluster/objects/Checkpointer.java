@@ -35,7 +35,7 @@ final class Checkpointer implements Runnable {
 
     private final String databaseId;
     private final Replica replica;
-    private final Checkpoints checkpoints;
+    private final ClusterCheckpoints checkpoints;
     private final CheckpointSchedule schedule;
     private final Supplier<ReplicationLog> openLog;
     private final LongConsumer trimBefore;
@@ -52,7 +52,7 @@ final class Checkpointer implements Runnable {
     /** The wall time of the newest checkpoint. */
     private long coveredAtMs;
 
-    /** How many checkpoints a replica can start from, up to {@link Checkpoints#KEPT}. */
+    /** How many checkpoints a replica can start from, up to {@link ClusterCheckpoints#KEPT}. */
     private int keptCheckpoints;
 
     private LogGrowth growth;
@@ -73,7 +73,7 @@ final class Checkpointer implements Runnable {
     Checkpointer(
             String databaseId,
             Replica replica,
-            Checkpoints checkpoints,
+            ClusterCheckpoints checkpoints,
             CheckpointSchedule schedule,
             Supplier<ReplicationLog> openLog,
             LongConsumer trimBefore,
@@ -153,7 +153,8 @@ final class Checkpointer implements Runnable {
 
     private void covered(ConfirmedSnapshot state) {
         long erasureMs = Grace.lastErasureMs(state.snapshot());
-        uncleanCheckpoints = Math.max(0, (erasureMs == coveredErasureMs ? uncleanCheckpoints : Checkpoints.KEPT) - 1);
+        uncleanCheckpoints =
+                Math.max(0, (erasureMs == coveredErasureMs ? uncleanCheckpoints : ClusterCheckpoints.KEPT) - 1);
         coveredErasureMs = erasureMs;
         coveredOffset = state.offset();
         coveredAtMs = System.currentTimeMillis();
@@ -166,7 +167,7 @@ final class Checkpointer implements Runnable {
      */
     private void resumeSchedule() {
         List<CheckpointName> existing = checkpoints.list();
-        keptCheckpoints = Math.min(existing.size(), Checkpoints.KEPT);
+        keptCheckpoints = Math.min(existing.size(), ClusterCheckpoints.KEPT);
         coveredOffset = -1;
         dueNanos = System.nanoTime();
         if (!existing.isEmpty()) {
@@ -182,10 +183,10 @@ final class Checkpointer implements Runnable {
             coveredErasureMs = now == null ? 0 : Grace.lastErasureMs(now.snapshot());
         }
         long clean = existing.stream()
-                .limit(Checkpoints.KEPT)
+                .limit(ClusterCheckpoints.KEPT)
                 .filter(name -> name.createdAtMs() > coveredErasureMs + CLOCK_MARGIN_MS)
                 .count();
-        uncleanCheckpoints = coveredErasureMs == 0 ? 0 : Checkpoints.KEPT - (int) clean;
+        uncleanCheckpoints = coveredErasureMs == 0 ? 0 : ClusterCheckpoints.KEPT - (int) clean;
     }
 
     private void checkpoint(ConfirmedSnapshot state, CheckpointSchedule.Reason reason) {
@@ -199,7 +200,7 @@ final class Checkpointer implements Runnable {
                 reason);
         try {
             OptionalLong neededOffset = checkpoints.prune();
-            keptCheckpoints = neededOffset.isPresent() ? Checkpoints.KEPT : 1;
+            keptCheckpoints = neededOffset.isPresent() ? ClusterCheckpoints.KEPT : 1;
             // A replica that restarts reads its last record again, to detect a log that was replaced.
             neededOffset.ifPresent(needed -> trim(Math.max(0, needed - 1)));
         } finally {

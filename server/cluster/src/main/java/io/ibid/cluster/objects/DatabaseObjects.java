@@ -35,8 +35,8 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
     private final String topic;
     private final DatabaseOptions options;
     private final Path folder;
-    private final Checkpoints checkpoints;
-    private final Checkpoints briefly;
+    private final ClusterCheckpoints checkpoints;
+    private final ClusterCheckpoints briefly;
     private final LocalFiles files;
     private final SharedAttachments attachments;
     private final List<PeriodicTask> tasks = new CopyOnWriteArrayList<>();
@@ -51,8 +51,8 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
         this.topic = topic;
         this.folder = Objects.requireNonNull(options.directory());
         SharedStore store = cluster.store().until(() -> isClosed);
-        this.checkpoints = new Checkpoints(store, topic);
-        this.briefly = new Checkpoints(store.brief(), topic);
+        this.checkpoints = new ClusterCheckpoints(store, topic);
+        this.briefly = new ClusterCheckpoints(store.brief(), topic);
         this.attachments = new SharedAttachments(store, topic);
         this.files = new LocalFiles(FileBlobs.of(options));
     }
@@ -117,7 +117,7 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
                         .toList();
     }
 
-    private record Stored(Checkpoints checkpoints, CheckpointName name) implements StoredCheckpoint {
+    private record Stored(ClusterCheckpoints checkpoints, CheckpointName name) implements StoredCheckpoint {
         @Override
         public long offset() {
             return name.offset();

@@ -58,7 +58,7 @@ public final class GroupAssignor implements ConsumerPartitionAssignor, Configura
         Map<String, Integer> leaders = Placement.assign(List.copyOf(reports.values()));
         int index = 0;
         for (String consumer : reports.keySet()) {
-            byte[] sealed = key().seal(ASSIGNMENT, new Share(servers, leaders, index++).encode());
+            byte[] sealed = key().seal(ASSIGNMENT, new RebalanceAssignment(servers, leaders, index++).encode());
             assignments.put(consumer, new Assignment(List.of(), ByteBuffer.wrap(sealed)));
         }
         return new GroupAssignment(assignments);
@@ -66,7 +66,7 @@ public final class GroupAssignor implements ConsumerPartitionAssignor, Configura
 
     @Override
     public void onAssignment(Assignment assignment, ConsumerGroupMetadata metadata) {
-        open(ASSIGNMENT, assignment.userData(), Share::decode).ifPresent(membership()::onShare);
+        open(ASSIGNMENT, assignment.userData(), RebalanceAssignment::decode).ifPresent(membership()::onShare);
     }
 
     private <T> Optional<T> open(String purpose, @Nullable ByteBuffer userData, Function<byte[], T> decoder) {

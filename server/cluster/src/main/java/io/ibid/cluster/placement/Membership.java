@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * This server's membership in the cluster's consumer group. Kafka starts a rebalance when a server joins, leaves or
  * misses its heartbeats. This class starts one when the local replicas have changed since the last rebalance.
  *
- * <p>Losing contact with the group changes nothing locally: a leader keeps leading until a new {@link Share} or another
+ * <p>Losing contact with the group changes nothing locally: a leader keeps leading until a new {@link RebalanceAssignment} or another
  * server's claim deposes it.
  */
 public final class Membership implements AutoCloseable {
@@ -57,7 +57,7 @@ public final class Membership implements AutoCloseable {
     private final Thread thread;
     private final CountDownLatch closing = new CountDownLatch(1);
 
-    private volatile Share share = new Share(List.of(), Map.of(), 0);
+    private volatile RebalanceAssignment share = new RebalanceAssignment(List.of(), Map.of(), 0);
     private volatile @Nullable String failure;
 
     // The roles that the last rebalance assumed, by topic. Confined to the membership's thread.
@@ -94,7 +94,7 @@ public final class Membership implements AutoCloseable {
 
     /** Returns the address of the server that the last rebalance chose to lead a database, or null. */
     public @Nullable String chosenLeader(String topic) {
-        Share last = share;
+        RebalanceAssignment last = share;
         Integer index = last.leaders().get(topic);
         return index == null ? null : last.servers().get(index).address();
     }
@@ -161,7 +161,7 @@ public final class Membership implements AutoCloseable {
         return new Report(self, standings);
     }
 
-    void onShare(Share received) {
+    void onShare(RebalanceAssignment received) {
         Set<String> topics = received.topics();
         LOG.debug(
                 "Rebalanced: {} servers; this one leads {}", received.servers().size(), topics);

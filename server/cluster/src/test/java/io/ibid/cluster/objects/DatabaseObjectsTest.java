@@ -74,7 +74,7 @@ class DatabaseObjectsTest {
         leader.objects.close();
         insert(database);
         int documents = count(database);
-        List<CheckpointName> kept = new Checkpoints(rarely.store(), cluster.topicOf("shop")).list();
+        List<CheckpointName> kept = new ClusterCheckpoints(rarely.store(), cluster.topicOf("shop")).list();
         Path newest = cluster.objectsOf("shop").resolve("checkpoints/" + kept.getFirst() + "/end");
         Files.write(newest, new byte[(int) Files.size(newest)]);
 
@@ -150,7 +150,7 @@ class DatabaseObjectsTest {
             Replicas.Server leader = cluster.start("leader", "shop", objects);
             OpenDatabase database = leader.lead();
             insert(database);
-            Checkpoints checkpoints = new Checkpoints(objects.store(), cluster.topicOf("shop"));
+            ClusterCheckpoints checkpoints = new ClusterCheckpoints(objects.store(), cluster.topicOf("shop"));
             long version = leader.hash().version();
             Wait.until("a checkpoint", () -> checkpoints.list().stream().anyMatch(name -> name.offset() > version));
             CheckpointName changed = checkpoints.list().getFirst();
@@ -173,7 +173,7 @@ class DatabaseObjectsTest {
         AttachmentId smallId = add(database, small);
         AttachmentId large = attach(database);
         long uploaded = leader.replica.status().offset();
-        Checkpoints checkpoints = new Checkpoints(objects.store(), cluster.topicOf("shop"));
+        ClusterCheckpoints checkpoints = new ClusterCheckpoints(objects.store(), cluster.topicOf("shop"));
         Wait.until(
                 "a checkpoint with the contents",
                 () -> checkpoints.list().stream().anyMatch(name -> name.offset() >= uploaded));
@@ -231,7 +231,7 @@ class DatabaseObjectsTest {
         loader.close();
         ClusterObjects objects = cluster.objectsWith(new ObjectStoreSettings(
                 () -> new FolderStore(folder.resolve("objects")), new CheckpointSchedule(OFTEN, true)));
-        Checkpoints checkpoints = new Checkpoints(objects.store(), cluster.topicOf("shop"));
+        ClusterCheckpoints checkpoints = new ClusterCheckpoints(objects.store(), cluster.topicOf("shop"));
         CheckpointName ofLoad = checkpoints.list().getFirst();
 
         // Each of two terms writes less than a quarter. The first one stays open while its successor catches up.

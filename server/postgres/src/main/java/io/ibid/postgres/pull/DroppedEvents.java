@@ -28,7 +28,7 @@ final class DroppedEvents {
         ConnectorStore store = session.store();
         ContestedKeys contested =
                 new ContestedKeys(session, sql, start, stored.confirmed().sequence());
-        ReturnedShares shares = new ReturnedShares(session, sql);
+        ReturnedCounterShares shares = new ReturnedCounterShares(session, sql);
         Unconfirmed pending = new Unconfirmed(store.feed(), stored.confirmed());
         for (Outbox.Position at = start; stored.confirmed().isAfter(at); ) {
             List<ConnectorEvent> batch = new ArrayList<>();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The blobs that no document refers to, not even by one of the {@link PlainTokens}. They are listed, erased on
+ * The blobs that no document refers to, not even by one of the {@link PlainAttachmentTokens}. They are listed, erased on
  * request and, on a server, erased when their {@link Grace} is over. The {@link Collector} does the deleting. A pass
  * handles one page of blobs at a time, so that it holds the write lock only briefly. Loop only, unless a method says
  * otherwise.
@@ -67,7 +67,7 @@ public final class UnreferencedBlobs {
      */
     public List<Listed> list(@Nullable AttachmentId after, int max) {
         List<Listed> found = new ArrayList<>();
-        PlainTokens plain = plainTokens();
+        PlainAttachmentTokens plain = plainTokens();
         List<Candidate> page = page(after, plain);
         while (!page.isEmpty() && found.size() < max) {
             page.stream()
@@ -217,12 +217,12 @@ public final class UnreferencedBlobs {
         return inventory.env.clock().wallMs();
     }
 
-    private PlainTokens plainTokens() {
-        return new PlainTokens(inventory.table, published);
+    private PlainAttachmentTokens plainTokens() {
+        return new PlainAttachmentTokens(inventory.table, published);
     }
 
     /** Blocks. */
-    private List<Candidate> page(@Nullable AttachmentId after, PlainTokens plain) {
+    private List<Candidate> page(@Nullable AttachmentId after, PlainAttachmentTokens plain) {
         try (Published now = published.get()) {
             return inventory.table.heads(after, ATTACHMENT_SCAN_ROWS.intValue()).stream()
                     .map(entry -> new Candidate(
@@ -240,7 +240,7 @@ public final class UnreferencedBlobs {
         private final Predicate<Candidate> selects;
         private final BiConsumer<List<Candidate>, Consumer<Erasure>> step;
         private final Consumer<Erasure> done;
-        private final PlainTokens plain = plainTokens();
+        private final PlainAttachmentTokens plain = plainTokens();
         private Erasure.Done total = Erasure.Done.NOTHING;
 
         Pass(

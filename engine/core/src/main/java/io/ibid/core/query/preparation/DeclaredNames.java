@@ -3,9 +3,9 @@ package io.ibid.core.query.preparation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.NearestName;
 import io.ibid.core.query.plan.Term;
+import io.ibid.core.query.schema.AttachmentTokenShape;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeKind;
-import io.ibid.core.query.schema.TokenShape;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.QueryException;
@@ -260,7 +260,7 @@ final class DeclaredNames {
         }
         return switch (value.shape.kind()) {
             case MAP, OBJECT -> value.shape;
-            case ATTACHMENT -> TokenShape.FIELDS;
+            case ATTACHMENT -> AttachmentTokenShape.FIELDS;
             case REGISTER -> null;
             default ->
                 throw error(

@@ -12,9 +12,9 @@ import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.query.function.Arithmetic;
+import io.ibid.core.query.schema.AttachmentTokenShape;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeKind;
-import io.ibid.core.query.schema.TokenShape;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
@@ -119,7 +119,7 @@ public final class SavedChanges {
         Path path = field.path();
         if (isAbsent(value)) {
             remove(field, kind, value);
-        } else if (!kind.accepts(value) || TokenShape.matches(value)) {
+        } else if (!kind.accepts(value) || AttachmentTokenShape.matches(value)) {
             replaceType(field, kind, value);
         } else if (kind == ShapeKind.MAP) {
             writeKeys(field, fieldsOf(value));

@@ -3,9 +3,9 @@ package io.ibid.core.query.save;
 import io.ibid.core.list.StoredList;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.query.schema.AttachmentTokenShape;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeKind;
-import io.ibid.core.query.schema.TokenShape;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
@@ -102,7 +102,7 @@ record SavedField(
         if (type != null) {
             return ShapeKind.of(type);
         }
-        boolean isObject = written instanceof Value.Struct && !TokenShape.matches(written);
+        boolean isObject = written instanceof Value.Struct && !AttachmentTokenShape.matches(written);
         return isObject ? ShapeKind.of(typing.objects()) : ShapeKind.REGISTER;
     }
 

@@ -12,9 +12,9 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.list.ListReplay;
 import io.ibid.core.query.data.UnreadValues;
 import io.ibid.core.query.function.Arithmetic;
+import io.ibid.core.query.schema.AttachmentTokenShape;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.query.schema.ShapeKind;
-import io.ibid.core.query.schema.TokenShape;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
@@ -95,7 +95,7 @@ final class ThreeWayMerge {
     }
 
     private static boolean fits(ShapeKind kind, Value value) {
-        return isAbsent(value) || (kind.accepts(value) && !TokenShape.matches(value));
+        return isAbsent(value) || (kind.accepts(value) && !AttachmentTokenShape.matches(value));
     }
 
     /** Replaces only the value that was read. Another one stays as a sibling, and wins over a removal. */

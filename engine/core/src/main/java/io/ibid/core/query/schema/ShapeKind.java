@@ -65,7 +65,7 @@ public enum ShapeKind {
             case BINARY -> value instanceof Value.Binary;
             case ARRAY, LIST -> value instanceof Value.Array;
             case OBJECT, MAP -> value instanceof Value.Struct;
-            case ATTACHMENT -> TokenShape.matches(value);
+            case ATTACHMENT -> AttachmentTokenShape.matches(value);
             case REGISTER -> true;
         };
     }

@@ -48,7 +48,7 @@ public final class ShapePattern {
         element = shape.element() == null ? null : new ShapePattern("", shape.element(), strict, false);
         others = element != null ? element.whole : untyped(shape, strict);
         whole = switch (shape.kind()) {
-            case ATTACHMENT -> BinaryPattern.ofTokens(tags(shape), TokenShape::matches);
+            case ATTACHMENT -> BinaryPattern.ofTokens(tags(shape), AttachmentTokenShape::matches);
             case MAP, OBJECT, ARRAY ->
                 members.isEmpty() && others.equals(BinaryPattern.ANYTHING)
                         ? BinaryPattern.of(tags(shape))

@@ -18,15 +18,15 @@ final class Lexer {
     private static final int EXPLAINING_TOKENS_MAX = 4;
 
     private final String text;
-    private final Tokens tokens;
+    private final StatementTokens tokens;
     private int at;
 
     private Lexer(String text) {
         this.text = text;
-        this.tokens = new Tokens(text.length());
+        this.tokens = new StatementTokens(text.length());
     }
 
-    static Tokens scan(String text) {
+    static StatementTokens scan(String text) {
         Lexer lexer = new Lexer(text);
         lexer.scanAll();
         return lexer.tokens;

@@ -16,7 +16,7 @@ final class TokenReader {
     private static final int SHOWN_MAX = 40;
 
     private final String text;
-    private final Tokens tokens;
+    private final StatementTokens tokens;
     private final Literals literals;
     private final boolean withPlaces;
     private final int nestingMax;

@@ -1,6 +1,6 @@
 package io.ibid.core.store.record;
 
-import io.ibid.core.query.schema.TokenShape;
+import io.ibid.core.query.schema.AttachmentTokenShape;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +30,6 @@ public final class AttachmentToken {
 
     /** Whether a value is shaped like a token. */
     public static boolean is(Value value) {
-        return TokenShape.matches(value);
+        return AttachmentTokenShape.matches(value);
     }
 }

@@ -315,7 +315,7 @@ final class CommandPrinter {
     /** USE IDS rejects a leading parenthesis. So the parsed text had none there, and needs none. */
     private void removeLeadingParentheses(int start) {
         while (out.charAt(start) == '(') {
-            Tokens tokens = Lexer.scan(out.substring(start));
+            StatementTokens tokens = Lexer.scan(out.substring(start));
             int index = 0;
             for (int depth = 1; depth > 0; ) {
                 TokenKind kind = tokens.kind(++index);

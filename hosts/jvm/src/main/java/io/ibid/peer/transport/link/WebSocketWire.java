@@ -24,13 +24,13 @@ public final class WebSocketWire implements Wire {
     private final ServerAddress address;
 
     private final byte[] credential;
-    private final @Nullable ShownToken token;
+    private final @Nullable ShownLoginToken token;
 
     private final InflowMeter meter = new InflowMeter();
     private final WebSocket socket;
     private boolean hasWritten;
 
-    private WebSocketWire(WebClient client, URI uri, ServerAddress address, @Nullable ShownToken token)
+    private WebSocketWire(WebClient client, URI uri, ServerAddress address, @Nullable ShownLoginToken token)
             throws IOException {
         this.socket = WebSocket.connect(client, uri, meter);
         this.address = address;
@@ -39,7 +39,8 @@ public final class WebSocketWire implements Wire {
     }
 
     /** Connects. Blocks until the upgrade has succeeded, failed or timed out. */
-    public static WebSocketWire dial(WebClient client, ServerAddress address, ShownToken token) throws IOException {
+    public static WebSocketWire dial(WebClient client, ServerAddress address, ShownLoginToken token)
+            throws IOException {
         return new WebSocketWire(client, address.uri(), address, token);
     }
 
@@ -134,7 +135,7 @@ public final class WebSocketWire implements Wire {
     }
 
     @Override
-    public @Nullable ShownToken token() {
+    public @Nullable ShownLoginToken token() {
         return token;
     }
 

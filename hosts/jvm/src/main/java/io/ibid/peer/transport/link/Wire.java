@@ -19,7 +19,7 @@ public interface Wire extends MessagePipe {
     }
 
     /** Returns the token that is the {@link #credential}; null unless this side has dialled a server. */
-    default @Nullable ShownToken token() {
+    default @Nullable ShownLoginToken token() {
         return null;
     }
 

@@ -264,7 +264,7 @@ final class WireLink implements Link {
 
     @Override
     public void credentialRefused() {
-        ShownToken token = wire.token();
+        ShownLoginToken token = wire.token();
         if (token != null) {
             token.refused();
         }
@@ -277,13 +277,13 @@ final class WireLink implements Link {
 
     @Override
     public boolean showsOwnLogin() {
-        ShownToken token = wire.token();
+        ShownLoginToken token = wire.token();
         return token != null && token.isOwnLogin();
     }
 
     @Override
     public void refreshCredential() {
-        ShownToken token = wire.token();
+        ShownLoginToken token = wire.token();
         if (token != null) {
             token.refresh();
         }
@@ -291,7 +291,7 @@ final class WireLink implements Link {
 
     @Override
     public void credentialOutdated() {
-        ShownToken token = wire.token();
+        ShownLoginToken token = wire.token();
         if (token != null) {
             token.outdated();
         }

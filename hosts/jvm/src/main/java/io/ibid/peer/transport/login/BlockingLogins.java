@@ -65,7 +65,7 @@ public final class BlockingLogins {
             signalChange();
             onChanged.run();
         });
-        attached.setGuestTokens(server -> UserToken.ofThisProcess().findFor(server));
+        attached.setGuestTokens(server -> DevelopmentTokenFile.ofThisProcess().findFor(server));
         logins = attached;
     }
 

@@ -54,7 +54,7 @@ public sealed interface Proof {
         }
     }
 
-    /** Plain TCP on loopback, on which this peer presents its {@link TokenProof}. */
+    /** Plain TCP on loopback, on which this peer presents its {@link DevelopmentTokenProof}. */
     @SuppressWarnings("ArrayRecordComponent")
     record PresentingToken(byte[] credential) implements Proof {
         @Override
@@ -68,11 +68,11 @@ public sealed interface Proof {
         }
     }
 
-    /** Plain TCP on loopback, on which this server demands the {@link TokenProof} of its development token. */
+    /** Plain TCP on loopback, on which this server demands the {@link DevelopmentTokenProof} of its development token. */
     record ByToken(String token) implements Proof {
         @Override
         public Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential) {
-            if (!MessageDigest.isEqual(TokenProof.of(token, peerKey), credential)) {
+            if (!MessageDigest.isEqual(DevelopmentTokenProof.of(token, peerKey), credential)) {
                 throw rejected(
                         credential.length == 0
                                 ? "the server's peer port demands its development token; log in at the server's URL instead"

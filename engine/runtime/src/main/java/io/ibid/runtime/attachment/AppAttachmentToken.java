@@ -9,9 +9,9 @@ import io.ibid.runtime.logging.Excerpt;
 import org.jspecify.annotations.Nullable;
 
 /** An attachment's token, as an application passes it to the SDK. */
-public record Token(AttachmentId id, long length, Value.Struct metadata) {
+public record AppAttachmentToken(AttachmentId id, long length, Value.Struct metadata) {
     /** Parses a token, whose {@code metadata} may be missing. Returns null if the value is not a token. */
-    public static @Nullable Token parse(Value value) {
+    public static @Nullable AppAttachmentToken parse(Value value) {
         if (value instanceof Value.Struct fields
                 && fields.get("id") instanceof Value.Text(String text)
                 && fields.get("len") instanceof Value.Int(long length)
@@ -19,18 +19,18 @@ public record Token(AttachmentId id, long length, Value.Struct metadata) {
             AttachmentId id = AttachmentId.parse(text);
             Value metadata = fields.get("metadata");
             if (id != null && metadata instanceof Value.Struct noted) {
-                return new Token(id, length, noted);
+                return new AppAttachmentToken(id, length, noted);
             }
             if (id != null && (metadata instanceof Value.Missing || metadata instanceof Value.Null)) {
-                return new Token(id, length, Value.Struct.EMPTY);
+                return new AppAttachmentToken(id, length, Value.Struct.EMPTY);
             }
         }
         return null;
     }
 
     /** Parses a token, or throws {@code store/attachment-token-invalid}. */
-    public static Token require(Value value) {
-        Token token = parse(value);
+    public static AppAttachmentToken require(Value value) {
+        AppAttachmentToken token = parse(value);
         if (token == null) {
             String shown = value instanceof Value.Missing ? "null" : Excerpt.of(Json.write(value));
             throw new IbidException(ErrorCode.STORE_ATTACHMENT_TOKEN_INVALID, shown + " is not an attachment token");

@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * without {@code metadata}, as an upload returns them. The table of references lacks these tokens. But their blobs can
  * be downloaded, so an erasure must spare them. The first call reads all documents. One thread at a time, off the loop.
  */
-final class PlainTokens {
+final class PlainAttachmentTokens {
     private final BlobTable table;
     private final Supplier<Published> published;
 
     /** Lists only the blobs that are here. Null until the first call. */
     private @Nullable SortedMap<AttachmentId, DocumentKey> documents;
 
-    PlainTokens(BlobTable table, Supplier<Published> published) {
+    PlainAttachmentTokens(BlobTable table, Supplier<Published> published) {
         this.table = table;
         this.published = published;
     }

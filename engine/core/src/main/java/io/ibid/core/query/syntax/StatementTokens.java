@@ -6,13 +6,13 @@ import java.util.Arrays;
  * The tokens of one statement as parallel arrays of kind, start offset and exclusive end offset. The last token is
  * END_OF_TEXT.
  */
-final class Tokens {
+final class StatementTokens {
     private TokenKind[] kinds;
     private int[] starts;
     private int[] ends;
     private int size;
 
-    Tokens(int textLength) {
+    StatementTokens(int textLength) {
         int expected = Math.min(textLength / 4 + 8, 1 << 12);
         kinds = new TokenKind[expected];
         starts = new int[expected];

@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
  * back, the document counts them twice until their push. A resync that keeps Ibid must not give that sum to the row, so
  * it keeps the surplus pending, as a duplicate. Used for one pass over the {@link DroppedEvents}.
  */
-final class ReturnedShares {
+final class ReturnedCounterShares {
     private final ConnectorSession session;
     private final Connection sql;
 
     /** The evicted documents that a device has brought back before the pull, and which so have no surplus. */
     private final Set<DocumentKey> returnedWhole = new HashSet<>();
 
-    ReturnedShares(ConnectorSession session, Connection sql) {
+    ReturnedCounterShares(ConnectorSession session, Connection sql) {
         this.session = session;
         this.sql = sql;
     }

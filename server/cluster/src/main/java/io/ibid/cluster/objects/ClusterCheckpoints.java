@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * <p>The file is a version byte, then a zlib stream: each entry's key and value, each preceded by its 32-bit length,
  * and -1 at the end.
  */
-final class Checkpoints {
-    private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
+final class ClusterCheckpoints {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterCheckpoints.class);
 
     /** How many checkpoints are kept: the newest one, and one to fall back to. */
     static final int KEPT = 2;
@@ -47,7 +47,7 @@ final class Checkpoints {
     private final SharedStore store;
     private final String prefix;
 
-    Checkpoints(SharedStore store, String topic) {
+    ClusterCheckpoints(SharedStore store, String topic) {
         this.store = store;
         this.prefix = store.prefix(topic) + "checkpoints/";
     }

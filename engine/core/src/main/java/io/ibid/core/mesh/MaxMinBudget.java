@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Divides a budget among the items of a tree by max-min fairness at every level: a branch loses items only if it is
  * larger than its siblings' fair share. So a branch that grows without end cannot displace the others.
  */
-final class FairShare<T> {
+final class MaxMinBudget<T> {
     /** Parents come before their children. */
     private final List<Branch> branches = new ArrayList<>();
 

@@ -9,13 +9,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class UserTokenTest {
+class DevelopmentTokenFileTest {
     @TempDir
     private Path home;
 
     @Test
     void the_first_server_generates_a_private_token_for_all_later_commands() throws IOException {
-        UserToken token = new UserToken(home.resolve(".ibid/dev-token"));
+        DevelopmentTokenFile token = new DevelopmentTokenFile(home.resolve(".ibid/dev-token"));
         assertThat(token.find()).isEmpty();
         String generated = token.provide();
         assertThat(token.provide()).isEqualTo(generated);
@@ -26,8 +26,8 @@ class UserTokenTest {
 
     @Test
     void without_a_usable_file_nobody_knows_the_token() throws IOException {
-        UserToken token =
-                new UserToken(Files.createFile(home.resolve("occupied")).resolve("dev-token"));
+        DevelopmentTokenFile token = new DevelopmentTokenFile(
+                Files.createFile(home.resolve("occupied")).resolve("dev-token"));
         assertThat(token.provide()).isNotEqualTo(token.provide());
         assertThat(token.find()).isEmpty();
     }

@@ -8,8 +8,8 @@ import java.security.MessageDigest;
  * The credential in a HELLO on plain TCP, with which a peer shows a server that it has the development token. It is a
  * hash of the peer key and the token, so another peer key cannot use it.
  */
-public final class TokenProof {
-    private TokenProof() {}
+public final class DevelopmentTokenProof {
+    private DevelopmentTokenProof() {}
 
     public static byte[] of(String token, byte[] peerKey) {
         MessageDigest digest = Sha256.digest();

@@ -11,7 +11,7 @@ import java.util.Map;
  * origin may itself be a stranger, or an address that the neighbour no longer uses, so after a failure the other
  * addresses get every second dial. Not thread-safe.
  */
-final class TokenOrigins {
+final class RadioTokenOrigins {
     private static final long NEVER = Long.MAX_VALUE;
 
     /** @param missedSinceMs the time since which the token has been heard only from other addresses */

@@ -5,14 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Recognizes the value of an ATTACHMENT: {@code {id, len, metadata}}, with an id in base64url. */
-public final class TokenShape {
+public final class AttachmentTokenShape {
     /** The fields that a statement can read of a token. */
     public static final FieldShape FIELDS = fields();
 
     private static final int ID_LENGTH = 46;
     private static final int HASH_LENGTH = 43;
 
-    private TokenShape() {}
+    private AttachmentTokenShape() {}
 
     private static FieldShape fields() {
         Map<String, FieldShape> fields = new LinkedHashMap<>();

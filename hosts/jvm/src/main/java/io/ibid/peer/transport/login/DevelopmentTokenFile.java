@@ -21,17 +21,17 @@ import org.slf4j.Logger;
  * The default development token, in a file that only the user can read. A server or a small peer's listener
  * generates it, and the peers of this machine read it, so they connect without any option.
  */
-public record UserToken(Path file) {
-    private static final Logger log = Logs.of(UserToken.class);
+public record DevelopmentTokenFile(Path file) {
+    private static final Logger log = Logs.of(DevelopmentTokenFile.class);
 
-    public static UserToken ofThisProcess() {
+    public static DevelopmentTokenFile ofThisProcess() {
         Map<String, String> environment = System.getenv();
         String named = environment.getOrDefault("IBID_USER_DIR", "");
         String home = environment.getOrDefault("HOME", "");
         Path folder = named.isEmpty()
                 ? Path.of(home.isEmpty() ? System.getProperty("user.home") : home, ".ibid")
                 : Path.of(named);
-        return new UserToken(folder.resolve("dev-token"));
+        return new DevelopmentTokenFile(folder.resolve("dev-token"));
     }
 
     /** Returns the token, which is absent until a server of this user has started. */
@@ -72,7 +72,7 @@ public record UserToken(Path file) {
     }
 
     /** Holds a lock, so that servers which start at the same moment agree on one token. */
-    private static synchronized String readOrWrite(UserToken token, String generated) throws IOException {
+    private static synchronized String readOrWrite(DevelopmentTokenFile token, String generated) throws IOException {
         Path file = token.file;
         if (!file.isAbsolute() && file.startsWith("?")) { // the JDK's home for a user who has none
             throw new IOException("this user has no home folder");

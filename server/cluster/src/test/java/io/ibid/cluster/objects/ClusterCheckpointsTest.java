@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class CheckpointsTest {
+class ClusterCheckpointsTest {
     private final Tuning.Scope scope =
             Tuning.production().with(OBJECT_PART_BYTES, 4_000).install();
     private final Storage source = new MemoryStorage();
@@ -35,12 +35,12 @@ class CheckpointsTest {
     Path folder;
 
     private SharedStore store;
-    private Checkpoints checkpoints;
+    private ClusterCheckpoints checkpoints;
 
     @BeforeEach
     void open() {
         store = SharedStore.connect(new FolderStore(folder), ClusterKey.random(), new MemoryAgreement(), false);
-        checkpoints = new Checkpoints(store, "topic");
+        checkpoints = new ClusterCheckpoints(store, "topic");
         Random random = new Random(1);
         Batch batch = new Batch();
         for (int i = 0; i < 150; i++) {

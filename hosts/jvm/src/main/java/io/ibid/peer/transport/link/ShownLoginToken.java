@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The token that a link to a server has presented last. The server ends the link when that token expires. Thread-safe.
  */
-public final class ShownToken implements OpenLinks.Validity {
+public final class ShownLoginToken implements OpenLinks.Validity {
     private final BlockingLogins logins;
     private final ServerAddress server;
     private volatile String token;
 
-    public ShownToken(BlockingLogins logins, ServerAddress server, String token) {
+    public ShownLoginToken(BlockingLogins logins, ServerAddress server, String token) {
         this.logins = logins;
         this.server = server;
         this.token = token;

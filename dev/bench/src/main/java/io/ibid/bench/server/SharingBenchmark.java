@@ -15,7 +15,7 @@ import java.util.function.ToDoubleFunction;
  * Measures a share on a server with many documents, beside one with few: the time from the INSERT of a membership until
  * the member's device shows the job, and the processor time of the server's whole process.
  */
-record ShareBenchmark(String name, int fewDocuments, int manyDocuments, int devices) implements Benchmark {
+record SharingBenchmark(String name, int fewDocuments, int manyDocuments, int devices) implements Benchmark {
     private static final double GOAL_MS = 1_000;
     private static final double GOAL_RATIO = 2;
     private static final int WARM_UP_TURNS = 10;

@@ -8,14 +8,14 @@ import org.jspecify.annotations.Nullable;
  * installs the accessor.
  */
 @FunctionalInterface
-public interface TokenAccessor {
+public interface AttachmentTokenAccessor {
 
     /** Returns the token in an object of the API, or null for any other object. */
     @Nullable
     Value valueOf(Object object);
 
     /** Called once, by {@code DittoAttachmentToken}. */
-    static void install(TokenAccessor accessor) {
+    static void install(AttachmentTokenAccessor accessor) {
         Installed.accessor = accessor;
     }
 
@@ -24,13 +24,13 @@ public interface TokenAccessor {
      * accessor is installed.
      */
     static @Nullable Value tokenOf(@Nullable Object object) {
-        TokenAccessor accessor = Installed.accessor;
+        AttachmentTokenAccessor accessor = Installed.accessor;
         return accessor == null || object == null ? null : accessor.valueOf(object);
     }
 
     /** Holds the installed accessor. */
     final class Installed {
-        private static volatile @Nullable TokenAccessor accessor;
+        private static volatile @Nullable AttachmentTokenAccessor accessor;
 
         private Installed() {}
     }

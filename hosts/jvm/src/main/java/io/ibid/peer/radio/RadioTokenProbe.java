@@ -13,11 +13,11 @@ import java.util.OptionalInt;
  * and a nonce, and {@link RadioTokens#respondTo} makes the response. Both methods block, until the timeout of a
  * handshake at most.
  */
-final class TokenProbe {
+final class RadioTokenProbe {
     /** No TLS record begins with this byte. */
     private static final byte REQUEST = 1;
 
-    private TokenProbe() {}
+    private RadioTokenProbe() {}
 
     /** Returns the device's key prefix, or an empty result if it is a stranger. Closes the pipe. */
     static OptionalInt request(RadioPipe pipe, RadioTokens tokens) throws IOException {

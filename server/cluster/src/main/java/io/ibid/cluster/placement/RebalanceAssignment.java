@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * @param leaders the index of the server that should lead each database, by topic
  * @param recipient the index of the server that receives this share
  */
-public record Share(List<ServerInfo> servers, Map<String, Integer> leaders, int recipient) {
+public record RebalanceAssignment(List<ServerInfo> servers, Map<String, Integer> leaders, int recipient) {
     /** Returns the topics of the databases that the recipient should lead. */
     public Set<String> topics() {
         return leaders.entrySet().stream()
@@ -34,7 +34,7 @@ public record Share(List<ServerInfo> servers, Map<String, Integer> leaders, int 
                 .build());
     }
 
-    static Share decode(byte[] bytes) {
+    static RebalanceAssignment decode(byte[] bytes) {
         Value.Struct map = (Value.Struct) Cbor.decode(bytes);
         Value.Struct indexes = (Value.Struct) map.get("leaders");
         Map<String, Integer> leaders = new HashMap<>();
@@ -42,7 +42,8 @@ public record Share(List<ServerInfo> servers, Map<String, Integer> leaders, int 
             leaders.put(indexes.name(i), index(indexes.value(i)));
         }
         List<Value> infos = ((Value.Array) map.get("servers")).elements();
-        return new Share(infos.stream().map(ServerInfo::of).toList(), leaders, index(map.get("recipient")));
+        return new RebalanceAssignment(
+                infos.stream().map(ServerInfo::of).toList(), leaders, index(map.get("recipient")));
     }
 
     private static int index(Value number) {

@@ -14,7 +14,7 @@ import java.util.List;
  * Measures what each peer receives when peers meet that have all updated the same documents while they were apart. They
  * form a ring, in which each dials the next two. The reference is a new peer's first sync of the final state.
  */
-record MeetingBenchmark(String name, int peers, int documents) implements Benchmark {
+record ReconnectionBenchmark(String name, int peers, int documents) implements Benchmark {
     private static final double RATIO_MAX = 6;
     /** The time for the last duplicates to arrive. Among so many links, some keepalive is always in flight. */
     private static final long SETTLE_MS = 5_000;
