@@ -284,7 +284,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void a_url_narrows_a_backup_and_a_main_database_restored_alone_can_drop_the_others() {
+    void a_main_database_restored_alone_can_drop_the_others() {
         try (Served served = new Served("data")) {
             succeeded(remote(KEY, "databases", "create", "shop"));
             assertThat(succeeded(ibid("backup", path("shop"), "--url", url() + "/shop", "--api-key", KEY)))

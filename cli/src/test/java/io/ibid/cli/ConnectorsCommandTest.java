@@ -140,7 +140,7 @@ final class ConnectorsCommandTest {
 
     @Test
     @Tag("long")
-    void a_file_is_written_from_the_database_and_creates_a_connector_without_secrets() throws Exception {
+    void a_generated_file_creates_a_connector_without_secrets() throws Exception {
         Programs.require("postgres", LocalPostgres.find());
         try (LocalPostgres postgres = LocalPostgres.create("fsync=off");
                 OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(folder.resolve("demo"), "demo"));

@@ -171,7 +171,7 @@ class DittoAttachmentTest {
 
     @Test
     @Tag("slow")
-    void a_blob_comes_from_the_other_peer_with_progress_and_is_there_after_a_restart() throws Exception {
+    void a_fetched_blob_survives_a_restart() throws Exception {
         Ditto[] peers = pair();
         byte[] video = bytes(20_000_000);
         Path file = Files.write(directory.resolve("video.mp4"), video);

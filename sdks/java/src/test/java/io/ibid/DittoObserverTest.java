@@ -212,7 +212,7 @@ class DittoObserverTest {
     }
 
     @Test
-    void a_stream_gives_as_many_results_as_were_asked_for_and_ends_with_the_database() throws Exception {
+    void a_stream_gives_only_as_many_results_as_were_requested() throws Exception {
         BlockingQueue<Object> seen = new LinkedBlockingQueue<>();
         AtomicReference<Flow.Subscription> subscription = new AtomicReference<>();
         ditto.getStore().observe(ALL, result -> result.getItems().size()).subscribe(new Flow.Subscriber<Integer>() {

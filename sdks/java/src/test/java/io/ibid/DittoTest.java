@@ -243,7 +243,7 @@ class DittoTest {
 
     @Test
     @Tag("slow")
-    void an_instance_with_a_server_works_locally_and_start_names_the_missing_setting() throws Exception {
+    void an_instance_with_an_unreachable_server_works_locally() throws Exception {
         DittoConfig.Connect server = new DittoConfig.Connect.Server("https://127.0.0.1:1");
         try (Ditto other = DittoFactory.create(config().connect(server)
                 .persistenceDirectory(directory.resolve("b"))

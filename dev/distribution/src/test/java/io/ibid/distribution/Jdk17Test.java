@@ -81,7 +81,7 @@ class Jdk17Test {
 
     @Test
     @Tag("long")
-    void devices_log_in_and_sync_over_wss_also_without_the_classes_that_android_lacks() throws Exception {
+    void devices_sync_over_wss_without_the_classes_that_android_lacks() throws Exception {
         Process server = archive.ibid(
                         folder,
                         "serve",

@@ -68,7 +68,7 @@ class StandaloneAppTest {
 
     @Test
     @Tag("long")
-    void a_runtime_without_elliptic_curves_names_the_module_and_leaves_a_folder_usable() throws Exception {
+    void a_runtime_without_elliptic_curves_names_the_missing_module() throws Exception {
         Path complete = link(Command.JDK, "app,jdk.crypto.ec");
         Path incomplete = link(Programs.requireJdk(17), "app");
         for (int opening = 0; opening < 2; opening++) {

@@ -89,7 +89,7 @@ class AbsenceTest extends SessionFixture {
     /** A peer lists its documents even if it has more than ten times as many as the remote peer. */
     @Test
     @Tag("slow")
-    void a_collection_that_was_emptied_and_forgotten_is_offered_to_who_may_know_better() {
+    void a_forgotten_collection_is_not_resurrected_by_a_late_peer() {
         connect();
         SimulatedPeer friend = lab.peer(false);
         lab.start(friend, List.of(device), CARS);

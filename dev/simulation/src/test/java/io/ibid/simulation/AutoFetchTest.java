@@ -88,7 +88,7 @@ class AutoFetchTest {
     }
 
     @Test
-    void a_blob_that_was_missing_at_the_start_is_fetched_and_reaches_no_other_device() {
+    void the_server_fetches_a_blob_that_was_missing_at_the_start() {
         Fixture fixture = new Fixture(new Lab());
         SimulatedPeer camera = fixture.device();
         SimulatedPeer viewer = fixture.device();

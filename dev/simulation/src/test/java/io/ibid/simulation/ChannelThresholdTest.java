@@ -194,7 +194,7 @@ class ChannelThresholdTest {
     // ---- limits of attachments
 
     @Test
-    void offers_beyond_the_limits_wait_and_interrupted_chunks_beyond_theirs_start_over() {
+    void photos_arrive_despite_the_limits_of_offers_and_partial_chunks() {
         Tuning tuning = Tuning.production()
                 .with(ChannelThreshold.ATTACHMENT_ACCEPTED_OFFERS, 2)
                 .with(ChannelThreshold.ATTACHMENT_PARTIAL_CHUNKS, 1);

@@ -431,7 +431,7 @@ class ConnectionRuleTest {
     }
 
     @Test
-    void a_bluetooth_link_is_replaced_when_the_lan_appears_and_returns_when_it_fails() {
+    void bluetooth_is_used_only_while_the_lan_is_unavailable() {
         List<SimulatedPeer> pair = mesh.peers(2, EVERYTHING);
         SimulatedPeer a = pair.get(0);
         SimulatedPeer b = pair.get(1);

@@ -209,7 +209,7 @@ class CustodyTest {
     }
 
     @Test
-    void a_sale_that_one_transaction_evicts_and_writes_again_arrives_with_both_changes() {
+    void a_sale_rewritten_after_its_eviction_arrives_with_both_changes() {
         sellAndBreak(sales(1));
         lab.write(ann, t -> {
             Lab.evict(t, PHOTOS, "f1/1000");

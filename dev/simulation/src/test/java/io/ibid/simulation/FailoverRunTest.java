@@ -43,7 +43,7 @@ class FailoverRunTest {
     }
 
     @Test
-    void the_invariants_hold_under_every_fault_and_on_both_sides_of_every_threshold() {
+    void the_invariants_hold_under_every_fault() {
         assertThat(eventsOfIntactRuns(1, 48))
                 .contains("two leaders", "deaf", "torn", "power cut", "lost disk", "restore", "truncate", "refusal")
                 .contains("cluster/outcome-unknown", "cluster/unavailable");

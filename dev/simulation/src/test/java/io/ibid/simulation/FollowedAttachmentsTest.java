@@ -139,7 +139,7 @@ class FollowedAttachmentsTest {
     }
 
     @Test
-    void the_photo_of_accepted_work_arrives_despite_a_loss_and_then_leaves_the_device() {
+    void the_photo_of_accepted_work_arrives_despite_a_loss_of_rights() {
         share();
         lab.run(500);
         Blob blob = photos.share(device, PHOTO);

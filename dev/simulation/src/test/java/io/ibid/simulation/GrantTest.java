@@ -370,7 +370,7 @@ class GrantTest {
     }
 
     @Test
-    void a_revocation_travels_over_a_relay_survives_a_restart_and_spares_a_later_login() {
+    void a_relayed_revocation_lasts_until_the_next_login() {
         SimulatedPeer relay = shops.device(Shops.of("b"), server);
         SimulatedPeer till = shops.device(Shops.of("a"), relay);
         SimulatedPeer stolen = shops.device(Shops.of("a"), till);

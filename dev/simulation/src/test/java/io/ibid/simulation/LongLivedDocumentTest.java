@@ -59,7 +59,7 @@ class LongLivedDocumentTest extends SessionFixture {
 
     @Test
     @Tag("long")
-    void one_device_upserts_and_evicts_more_often_than_earlier_releases_allow_actors() {
+    void a_document_outlives_the_limit_of_actors_of_earlier_releases() {
         cycleOneDocument(4_200);
     }
 

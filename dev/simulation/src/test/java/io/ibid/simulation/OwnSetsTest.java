@@ -212,7 +212,7 @@ class OwnSetsTest {
     }
 
     @Test
-    void other_rules_apply_at_once_and_a_truncated_set_evicts_only_when_it_is_complete() {
+    void a_truncated_set_evicts_only_when_it_is_complete() {
         logIn(new Login(complete("ann", "a", "b", "c", "d").grant(), List.of()));
         write("a", "b", "c", "d");
         rule = BY_SCAN + " AND _id != 'c'";

@@ -68,7 +68,7 @@ class RadioTest {
     }
 
     @Test
-    void a_pair_moves_to_wifi_and_resumes_over_bluetooth_when_the_wifi_falls_silent() {
+    void a_transfer_resumes_over_bluetooth_when_the_wifi_falls_silent() {
         SimulatedPeer a = radios.device(0, MANUALS);
         SimulatedPeer b = radios.device(10, MANUALS);
         SimulatedPeer observer = radios.device(20, NOTES);

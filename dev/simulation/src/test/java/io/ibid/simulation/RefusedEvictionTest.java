@@ -52,7 +52,7 @@ class RefusedEvictionTest extends DegradationFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_misdated_copy_is_listed_across_restarts_and_arrives_after_the_correction(boolean isServer) {
+    void a_misdated_copy_is_listed_until_the_clock_is_corrected(boolean isServer) {
         syncThenDisconnect(isServer);
         device.jumpClock(YEARS_MS);
         writeAndEvict("x", 1);

@@ -590,7 +590,7 @@ class RestoredServerTest {
     }
 
     @Test
-    void a_login_that_may_not_read_them_deletes_the_copies_and_their_photos_at_once() {
+    void a_login_deletes_the_delivered_copies_that_it_may_not_read() {
         Blob photo = shop.photograph("p", 300_000);
         shop.finishAndEvict("2");
         shop.logIn(
@@ -705,7 +705,7 @@ class RestoredServerTest {
     }
 
     @Test
-    void a_login_that_may_only_write_keeps_no_copy_and_learns_only_of_its_own_changes() {
+    void a_login_that_may_only_write_keeps_no_copy() {
         shop.lab.write(shop.server, t -> Lab.insert(t, "orders", "shared", "done", 0));
         shop.lab.run(500);
         shop.finish("shared");

@@ -222,7 +222,7 @@ class RollbackTest extends SessionFixture {
 
     /** Here all openings write under one actor, as those of release 0.3.0 did. */
     @Test
-    void the_fields_of_two_histories_of_one_actor_merge_and_the_counter_is_reported() {
+    void two_histories_of_one_actor_merge_with_a_reported_loss() {
         try (Tuning.Scope oneActor = Ablation.ONE_ACTOR_PER_STORE.install()) {
             connect();
 

@@ -47,7 +47,7 @@ class RuleTest {
     @ParameterizedTest
     @MethodSource("rules")
     @Tag("long")
-    void a_missing_rule_is_found_within_a_hundred_seeds_and_only_because_it_is_missing(Rule rule) {
+    void a_missing_rule_is_found_within_a_hundred_seeds(Rule rule) {
         SimulationRun.Report wrong = firstWrong(rule);
         assertThat(SimulationRun.run(Bias.plan(wrong.seed(), 0, rule.ablation(), Ablation.NONE))
                         .violation())

@@ -352,7 +352,7 @@ class SelfGrantTest {
     }
 
     @Test
-    void a_grant_by_an_admin_who_has_switched_in_offline_stays_although_a_writer_relays_it_unsigned() {
+    void an_unsigned_grant_of_an_admin_who_switched_in_offline_stays() {
         Grant admin = remember("ann");
         remember("bob");
         chat.write(server, DELETE_BOB);

@@ -129,7 +129,7 @@ class StoreThresholdTest {
     }
 
     @Test
-    void a_device_remembers_only_its_newest_delivered_evictions_and_only_for_a_time() {
+    void delivered_copies_are_bounded_in_number_and_age() {
         Tuning tuning = Tuning.production()
                 .with(StoreThreshold.DELIVERED_EVICTION_DOCUMENTS, 4)
                 .with(StoreThreshold.DELIVERED_EVICTION_MS, 2 * 3_600_000L);
@@ -391,7 +391,7 @@ class StoreThresholdTest {
     }
 
     @Test
-    void a_list_is_renumbered_at_a_long_position_and_does_not_grow_beyond_its_limit() {
+    void a_list_does_not_grow_beyond_its_limit() {
         String insert = "UPDATE COLLECTION c (l LIST) SET l = array_insert(l, 1, 2)";
         try (Tuning.Scope scope = install(Tuning.production()
                 .with(StoreThreshold.LIST_ELEMENTS, 3)

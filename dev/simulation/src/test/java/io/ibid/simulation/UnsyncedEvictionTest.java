@@ -70,7 +70,7 @@ class UnsyncedEvictionTest extends SessionFixture {
     }
 
     @Test
-    void the_server_gets_the_change_after_a_power_cut_and_the_order_never_shows_again() {
+    void a_retained_copy_is_delivered_after_a_power_cut() {
         offlineWithAnOpenOrder(true);
         completeAndEvict("a");
         assertThat(Lab.row(device, "unsynced_evictions", "orders").get("documents"))
@@ -151,7 +151,7 @@ class UnsyncedEvictionTest extends SessionFixture {
     }
 
     @Test
-    void a_device_relays_the_deletion_of_an_evicted_order_that_it_has_edited_out_of_its_subscription() {
+    void a_device_relays_the_deletion_of_an_order_that_left_its_subscription() {
         offlineWithAnOpenOrder(false);
         SimulatedPeer behind = lab.peer(false);
         lab.start(behind, List.of(device), OPEN_ORDERS);

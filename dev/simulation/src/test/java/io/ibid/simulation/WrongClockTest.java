@@ -127,7 +127,7 @@ class WrongClockTest extends DegradationFixture {
     }
 
     @Test
-    void a_peer_that_was_met_while_the_own_clock_was_behind_does_not_expire_at_the_correction() {
+    void a_peer_seen_under_a_slow_clock_outlasts_the_correction() {
         connect();
         server.jumpClock(-YEARS_MS);
         insert(server, "a");

@@ -138,7 +138,7 @@ class SubscriptionsAcceptanceTest {
 
     @Test
     @Tag("slow")
-    void an_evicted_document_returns_under_a_subscription_and_stays_away_after_its_end() throws Exception {
+    void an_evicted_document_returns_only_under_a_subscription() throws Exception {
         DittoSyncSubscription cars = ditto.getSync().registerSubscription("SELECT * FROM cars");
         Peers.insert(sender, "cars", Map.of("_id", 1));
         Wait.until(() -> Peers.count(ditto, "cars") == 1);

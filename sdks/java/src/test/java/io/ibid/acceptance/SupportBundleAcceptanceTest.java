@@ -41,7 +41,7 @@ class SupportBundleAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void a_bundle_is_a_tar_archive_of_logs_configuration_and_figures_without_documents() throws Exception {
+    void a_bundle_holds_diagnostics_without_documents() throws Exception {
         Peers.insert(ditto, "cars", Map.of("_id", "c1", "owner", "a private name"));
         ditto.store.execute("CREATE INDEX by_owner ON cars (owner)");
         ditto.store.execute("ALTER SYSTEM SET dql_strict_mode = true");
@@ -88,7 +88,7 @@ class SupportBundleAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void the_oldest_bundle_goes_first_and_still_counts_for_the_rate_after_a_restart() {
+    void the_limits_of_bundles_hold_across_a_restart() {
         ditto.store.execute("ALTER SYSTEM SET support_bundle_retention_limit = 2");
         List<String> requested = List.of(request(), request(), request());
         ditto.close();

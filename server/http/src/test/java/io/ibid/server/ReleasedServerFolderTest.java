@@ -34,7 +34,7 @@ final class ReleasedServerFolderTest {
     Path folder;
 
     @Test
-    void the_generated_key_of_0_1_0_is_the_operator_key_and_its_device_goes_on_syncing() throws Exception {
+    void a_folder_of_0_1_0_keeps_its_operator_key_and_its_device() throws Exception {
         unpack("server-and-device-0.1.0.zip");
         String key = Files.readString(folder.resolve("api-key.txt")).strip();
         try (RealServer server = new RealServer(folder.resolve("server"), options -> options.operatorKey(null));

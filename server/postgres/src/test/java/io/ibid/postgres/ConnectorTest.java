@@ -636,7 +636,7 @@ class ConnectorTest extends ConnectorFixture {
     @ParameterizedTest
     @ValueSource(ints = {1, 1 << 20})
     @Tag("long")
-    void writes_between_the_events_of_a_resync_break_no_reference_and_keep_their_order(int pushBytes) throws Exception {
+    void writes_between_the_events_of_a_resync_keep_their_order(int pushBytes) throws Exception {
         try (Tuning.Scope scope =
                 Tuning.production().with(CONNECTOR_PUSH_BYTES, pushBytes).install()) {
             sql("""
@@ -725,7 +725,7 @@ class ConnectorTest extends ConnectorFixture {
 
     @Test
     @Tag("long")
-    void a_merge_during_a_resync_counts_once_although_it_is_retried_and_comes_again() throws Exception {
+    void a_repeated_merge_during_a_resync_counts_once() throws Exception {
         sql(STOCK + """
                 ALTER TABLE stock ADD UNIQUE (note); INSERT INTO stock VALUES (1, 10, 'a'), (2, 10, 'b');
                 CREATE TABLE holds (id int PRIMARY KEY, item int REFERENCES stock); INSERT INTO holds VALUES (1)""");
@@ -881,7 +881,7 @@ class ConnectorTest extends ConnectorFixture {
 
     @Test
     @Tag("long")
-    void a_checkpoint_without_the_progress_and_the_end_of_a_copy_starts_that_copy_over() throws Exception {
+    void a_checkpoint_without_the_state_of_its_copy_starts_that_copy_over() throws Exception {
         interruptFirstCopy();
         int feed = database.feeds().feeds().definitions().firstKey();
         Value.Struct earlier = json("""

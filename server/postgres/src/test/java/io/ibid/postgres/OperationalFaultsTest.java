@@ -138,7 +138,7 @@ class OperationalFaultsTest extends ConnectorFixture {
 
     /** electric-sql/electric 1703. The new table numbers its columns as a restored dump does. */
     @Test
-    void another_server_halts_the_connector_and_a_renamed_column_stays_hidden_there() throws Exception {
+    void a_renamed_column_stays_hidden_on_another_server() throws Exception {
         sql("ALTER TABLE t RENAME pay TO wage; UPDATE t SET n = 3");
         awaitDocuments("SELECT n FROM t", "{'n':3}");
         try (LocalPostgres other = LocalPostgres.create("fsync=off")) {

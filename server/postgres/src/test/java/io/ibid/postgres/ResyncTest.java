@@ -84,7 +84,7 @@ class ResyncTest extends ConnectorFixture {
     }
 
     @Test
-    void an_interrupted_resync_after_a_restore_of_postgres_resumes_and_lists_each_loss() throws Exception {
+    void an_interrupted_resync_after_a_restore_lists_each_loss() throws Exception {
         connectAndStop();
         finish();
         dql("UPDATE stock SET note = 'old' WHERE _id IN (1, 2001, 2400, 2500)");

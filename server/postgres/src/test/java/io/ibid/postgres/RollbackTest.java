@@ -60,7 +60,7 @@ class RollbackTest extends BacklogFixture {
     }
 
     @Test
-    void a_snapshot_of_postgres_with_its_slot_halts_although_its_log_has_grown_past_the_checkpoint() throws Exception {
+    void a_restored_snapshot_halts_although_its_log_has_grown_again() throws Exception {
         postgres.snapshot();
         sql("UPDATE stock SET note = 'lost' WHERE id = 1; INSERT INTO stock VALUES (9)");
         settle();

@@ -296,7 +296,7 @@ class WaitingTest extends ConnectorFixture {
 
     @Test
     @Tag("long")
-    void a_commit_that_is_pushed_in_parts_waits_only_with_its_orphans_which_go_with_the_connector() throws Exception {
+    void only_the_orphans_of_a_commit_in_parts_wait() throws Exception {
         try (Tuning.Scope scope = Tuning.production()
                 .with(ConnectorThreshold.CONNECTOR_PUSH_BYTES, 500)
                 .install()) {

@@ -214,7 +214,7 @@ class LauncherTest {
     }
 
     @Test
-    void a_release_takes_one_build_of_each_kind_and_is_delivered_whole_or_not_at_all() throws Exception {
+    void a_release_is_delivered_whole_or_not_at_all() throws Exception {
         Path jdk = fakeJdk(25);
         Map<String, String> environment = withFakeMaven(jdk, Map.of());
         Path launcher = fakeCheckoutOfARelease(jdk.resolve("bin"));

@@ -73,7 +73,7 @@ class ConsoleDemoTest {
     }
 
     @Test
-    void a_person_cuts_a_link_edits_on_both_sides_and_watches_the_conflict_resolve(ConsoleBrowser browser) {
+    void the_demo_shows_how_a_conflict_resolves(ConsoleBrowser browser) {
         browser.open(link);
         awaitNotes(browser, "Pizza", "Pizza", "Pizza", "Pizza");
         browser.awaitText("3 of 3 devices online");

@@ -128,8 +128,7 @@ class ConsoleMeshTest {
 
     @Test
     @Tag("long")
-    void the_graph_loads_in_few_requests_under_a_rate_limit_and_tells_namesakes_apart(
-            ConsoleBrowser browser, @TempDir Path folder) {
+    void the_graph_works_under_a_rate_limit(ConsoleBrowser browser, @TempDir Path folder) {
         try (Child server =
                 Site.start(folder, "serve", "--http=127.0.0.1:0", "--peer=127.0.0.1:0", "--rate-limit-address=5/s")) {
             site = Site.of(server);

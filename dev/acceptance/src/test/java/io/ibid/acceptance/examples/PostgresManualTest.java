@@ -61,7 +61,7 @@ final class PostgresManualTest {
     }
 
     @Test
-    void the_page_puts_a_table_on_the_devices_of_two_shops_and_one_shows_a_rejection() throws Exception {
+    void the_page_leads_to_a_table_on_the_devices_of_two_shops() throws Exception {
         Programs.require("postgres", LocalPostgres.find());
         profile.append("ibid() { ")
                 .append(Launched.ibid("-XX:+UseSerialGC").stream()

@@ -102,7 +102,7 @@ class ManualSiteTest {
     }
 
     @Test
-    void the_python_passes_its_tests_the_formatter_the_linter_and_the_type_checker() throws Exception {
+    void the_python_of_the_site_passes_all_its_checks() throws Exception {
         python("unittest");
         python("pip", "install", "--disable-pip-version-check", "--no-compile", "-r", "requirements-checks.txt");
         python("ruff", "format", "--no-cache", "--diff");

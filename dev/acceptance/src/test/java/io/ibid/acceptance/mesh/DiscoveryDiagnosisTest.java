@@ -35,7 +35,7 @@ class DiscoveryDiagnosisTest {
     }
 
     @Test
-    void strangers_are_reported_by_the_peer_that_is_alone_and_not_by_the_healthy_mesh() {
+    void only_the_isolated_peer_reports_strangers() {
         Member till = fixture.lanPeer("till", key, "demo", 0);
         Member kitchen = fixture.lanPeer("kitchen", key, "demo", 0);
         fixture.lanPeer("other key", Fixture.newKey(), "demo", 0).awaitCauses(Cause.OTHER_KEY);

@@ -41,7 +41,7 @@ class PostgresChaosTest {
     }
 
     @Test
-    void every_write_counts_once_while_the_leader_of_a_cluster_is_killed_and_paused() throws Exception {
+    void every_write_counts_once_through_failures_of_the_leader() throws Exception {
         Path patience = Files.writeString(folder.resolve("kafka.properties"), "default.api.timeout.ms=120000\n");
         try (LocalPostgres postgres = Shop.startPostgres();
                 LocalKafka kafka = LocalKafka.start(folder.resolve("kafka"), 1);

@@ -113,7 +113,7 @@ class PostgresHaltsTest {
     }
 
     @Test
-    void an_outage_that_exceeds_the_retention_halts_and_keeps_the_writes_of_devices() {
+    void a_halt_for_exceeded_retention_keeps_the_writes_of_devices() {
         connect("--retention=1MiB");
         shop.link.cut();
         for (int order = 0; order < 300; order++) {

@@ -155,7 +155,7 @@ class DamageTest {
 
     @Test
     @Tag("long")
-    void a_folder_of_an_unknown_format_is_refused_by_every_command_and_left_as_it_is() throws Exception {
+    void every_command_refuses_a_folder_of_an_unknown_format() throws Exception {
         Path data = folder.resolve("data");
         OpenDatabase.open(kind.chosenIn(DatabaseOptions.server(data.resolve("demo"), "demo")))
                 .close();

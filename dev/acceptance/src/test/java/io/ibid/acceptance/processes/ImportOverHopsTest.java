@@ -27,7 +27,7 @@ class ImportOverHopsTest {
     private Path folder;
 
     @Test
-    void five_thousand_documents_imported_at_one_end_reach_the_other_over_two_hops_batch_by_batch() throws Exception {
+    void an_import_crosses_two_hops_batch_by_batch() throws Exception {
         Path file = Files.writeString(folder.resolve("imported.jsonl"), documents());
         try (Chain chain = new Chain(folder, List.of("imported"))) {
             chain.cables().forEach(cable -> cable.delay(10));

@@ -59,7 +59,7 @@ class ObjectStoreTest {
 
     @Test
     @Tag("long")
-    void a_single_server_joins_with_its_attachment_and_another_server_gets_it_from_s3() throws Exception {
+    void the_attachment_of_a_joining_server_reaches_another_through_s3() throws Exception {
         try (SeaweedFs s3 = SeaweedFs.start(folder);
                 Team team = new Team(folder)) {
             String attachment;
@@ -82,7 +82,7 @@ class ObjectStoreTest {
 
     @Test
     @Tag("long")
-    void a_single_server_joins_through_s3_and_a_new_one_takes_over_from_a_checkpoint() throws Exception {
+    void a_new_server_takes_over_from_a_checkpoint_in_s3() throws Exception {
         try (SeaweedFs s3 = SeaweedFs.start(folder);
                 Team team = new Team(folder)) {
             Child single = team.server("first");

@@ -24,7 +24,7 @@ class RegionalServerTest {
 
     @Test
     @Tag("long")
-    void a_regional_server_holds_its_part_and_serves_its_devices_without_its_upstream() throws Exception {
+    void a_regional_server_keeps_serving_without_its_upstream() throws Exception {
         try (Team team = new Team(folder)) {
             Child upstream = team.server("upstream", "--dev-token", "secret");
             order(upstream, "n1", "north");

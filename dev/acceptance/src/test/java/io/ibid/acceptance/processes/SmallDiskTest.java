@@ -190,7 +190,7 @@ class SmallDiskTest {
     }
 
     @Test
-    void a_conversion_without_enough_space_leaves_the_old_store_and_no_part_of_the_new() throws Exception {
+    void a_conversion_without_enough_space_changes_nothing() throws Exception {
         try (SmallDisk disk = new SmallDisk(folder.resolve("disk"), 64)) {
             Path database = disk.root().resolve("t");
             StoreKind other = kind == StoreKind.ROCKSDB ? StoreKind.SORTED_FILES : StoreKind.ROCKSDB;

@@ -83,7 +83,7 @@ class SubscriptionsTest {
 
     @Test
     @Tag("long")
-    void what_is_evicted_comes_back_under_a_subscription_and_stays_away_without_one() throws Exception {
+    void an_evicted_document_returns_only_under_a_subscription() throws Exception {
         try (Team team = new Team(folder)) {
             Child server = team.server("server");
             order(server, 40);

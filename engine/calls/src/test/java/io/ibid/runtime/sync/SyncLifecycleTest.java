@@ -224,7 +224,7 @@ class SyncLifecycleTest {
     }
 
     @Test
-    void a_host_without_ports_does_not_start_with_tcp_and_later_dials_only_the_urls() {
+    void a_host_without_ports_dials_only_urls() {
         open(null, dialOnly());
         List<String> status = call("sync.observe");
         String both = "{'connect': {'tcpServers': ['till:1'], 'websocketUrls': ['wss://a.test']}}";

@@ -119,7 +119,7 @@ class PermissionsTest {
     }
 
     @Test
-    void release_0_2_can_decode_a_grant_with_a_provider_and_a_revocation_that_reads_it() {
+    void release_0_2_can_decode_credentials_that_name_a_provider() {
         Value.Struct shop = (Value.Struct) Json.parse("{\"shop\":\"north\"}");
         Grant grant = new Grant("ann", Permissions.ALL, shop, false, 1, 900, "sso");
         Value.Struct signed = (Value.Struct) Json.parse("{\"$provider\":\"sso\",\"shop\":\"north\"}");

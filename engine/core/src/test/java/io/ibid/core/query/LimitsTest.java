@@ -45,7 +45,7 @@ class LimitsTest {
     }
 
     @Test
-    void operators_that_keep_rows_name_themselves_and_the_remedy_when_memory_is_short() {
+    void an_operator_that_runs_out_of_memory_names_itself() {
         assertThatThrownBy(() -> run("SELECT * FROM c ORDER BY text, n", Limits.of(0, 100_000)))
                 .hasMessage(
                         "Query failed: `ORDER BY needs more memory than a statement may use; narrow the WHERE clause or add a LIMIT, or raise dql_statement_memory_mb`");

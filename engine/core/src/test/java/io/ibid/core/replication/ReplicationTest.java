@@ -24,7 +24,7 @@ class ReplicationTest {
     private long claims;
 
     @Test
-    void a_group_commit_is_one_record_and_reaches_the_store_only_when_it_is_read_back() {
+    void a_group_commit_reaches_the_store_only_when_it_is_read_back() {
         Term term = a.lead();
         term.write(put(1));
         term.write(put(2));
@@ -49,7 +49,7 @@ class ReplicationTest {
     }
 
     @Test
-    void a_barrier_needs_a_record_that_was_sent_after_its_mark_and_waiters_share_it() {
+    void a_barrier_needs_a_record_that_was_sent_after_its_mark() {
         Term term = a.lead();
         term.write(put(1));
         term.flush();

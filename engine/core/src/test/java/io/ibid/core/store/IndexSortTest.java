@@ -44,7 +44,7 @@ public class IndexSortTest {
 
     @Test
     @Tag("slow")
-    void keys_that_do_not_fit_into_memory_take_more_scans_and_leave_nothing_reserved() {
+    void keys_that_do_not_fit_into_memory_take_more_scans() {
         fill(2_000, i -> "\"s\":\"" + ALIKE + (10_000 + i) + "\"");
         Steps ample = new Steps(1 << 30);
         Steps scarce = new Steps(150_000);

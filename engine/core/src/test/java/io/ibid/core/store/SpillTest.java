@@ -84,7 +84,7 @@ class SpillTest {
 
     @Test
     @Tag("slow")
-    void statements_see_and_write_the_same_when_everything_is_put_on_disk_after_each() {
+    void spilling_after_each_statement_changes_no_result() {
         for (int seed = 0; seed < SEEDS; seed++) {
             try (TestStore kept = new TestStore(1);
                     TestStore spilled = new TestStore(1)) {
@@ -138,7 +138,7 @@ class SpillTest {
     }
 
     @Test
-    void a_scan_shows_the_moment_at_which_it_was_opened_although_later_writes_are_put_on_disk() {
+    void a_scan_shows_the_moment_of_its_opening_despite_a_spill() {
         try (TestStore store = new TestStore(1)) {
             store.store.spillTo(scratch, 0);
             Transaction transaction = store.store.head().transaction(store.settings);

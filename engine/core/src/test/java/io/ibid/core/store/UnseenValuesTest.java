@@ -97,7 +97,7 @@ final class UnseenValuesTest {
     }
 
     @Test
-    void the_null_of_a_saved_object_keeps_a_hidden_value_and_an_assignment_replaces_it() {
+    void only_an_assignment_of_null_replaces_a_hidden_value() {
         ListPeer peer = new ListPeer(1, "INTEGER");
         peer.raw("INSERT INTO c DOCUMENTS ({'_id': 1, 'items': 0.5})");
         peer.run(UPSERT.formatted("null") + "UPDATE");

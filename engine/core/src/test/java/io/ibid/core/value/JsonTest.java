@@ -59,7 +59,7 @@ class JsonTest {
     }
 
     @Test
-    void numbers_without_point_and_exponent_are_integers_as_long_as_64_bits_hold_them() {
+    void whole_numbers_are_integers_up_to_64_bits() {
         parsed("0", Value.of(0));
         parsed("-0", Value.of(0));
         parsed("-1", Value.of(-1));

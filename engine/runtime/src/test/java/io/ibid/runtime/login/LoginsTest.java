@@ -491,7 +491,7 @@ class LoginsTest {
     }
 
     @Test
-    void the_second_server_identifies_the_device_once_the_first_login_expires_but_a_guest_never_does() {
+    void only_a_second_server_takes_over_from_an_expired_login() {
         ServerAddress further = ServerAddress.parse("https://further.test");
         logins.useAsGuest(further);
         dial(further);

@@ -16,7 +16,7 @@ class WatchedTest {
     private final Watched<Integer> watched = new Watched<>(loop::add, () -> value);
 
     @Test
-    void a_listener_gets_the_present_value_and_then_only_the_last_of_several_changes() {
+    void a_listener_gets_only_the_last_of_several_changes() {
         watched.watch(received::add);
         change(1);
         change(2);

@@ -35,8 +35,7 @@ class AnnouncementCipherTest {
     }
 
     @Test
-    void a_login_from_the_overlap_of_a_rotation_finds_both_sides_and_is_found_by_them(@TempDir Path folder)
-            throws Exception {
+    void a_login_from_the_overlap_of_a_rotation_discovers_both_sides(@TempDir Path folder) throws Exception {
         Files.createDirectories(folder.resolve("ditto_auth"));
         Authorities before = Authorities.load(null, folder, "shop", DataCipher.NONE);
         Authorities during = before.rotated(Instant.EPOCH);

@@ -27,8 +27,7 @@ class SortedEngineTest {
 
     @Test
     @Tag("long")
-    void stores_that_are_used_one_after_another_share_the_budget_and_return_all_of_it(@TempDir Path folder)
-            throws Exception {
+    void stores_used_in_turn_share_one_memory_budget(@TempDir Path folder) throws Exception {
         Command.Result result = Command.java(
                         SortedEngineTest.class, "-Xmx" + HEAP_BYTES, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
                 .arguments(folder)

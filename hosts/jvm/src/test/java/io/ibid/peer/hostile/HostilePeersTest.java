@@ -87,7 +87,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void a_remote_peer_with_an_impossible_clock_writes_nothing_here_and_moves_no_clock() throws Exception {
+    void a_write_with_an_impossible_timestamp_has_no_effect() throws Exception {
         try (HostileRemotePeer remote = hostile(1).open()) {
             long far = HybridClock.at(System.currentTimeMillis() + 3 * HybridClock.HARD_BOUND_MS);
             remote.entry(

@@ -54,13 +54,13 @@ class MeshLifeTest {
 
     @Test
     @Tag("long")
-    void whatever_twenty_peers_do_each_has_in_the_end_what_it_wants_and_nothing_else() {
+    void each_of_twenty_peers_ends_with_exactly_what_it_wants() {
         live(20, 250);
     }
 
     @Test
     @Tag("long")
-    void whatever_fifty_peers_do_each_has_in_the_end_what_it_wants_and_nothing_else() {
+    void each_of_fifty_peers_ends_with_exactly_what_it_wants() {
         live(50, 10_000);
     }
 

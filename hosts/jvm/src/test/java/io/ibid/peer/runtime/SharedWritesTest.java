@@ -60,7 +60,7 @@ class SharedWritesTest {
     }
 
     @Test
-    void a_statement_that_fails_fails_for_its_own_caller_and_the_others_are_written() throws Exception {
+    void a_failing_statement_affects_only_its_own_caller() throws Exception {
         try (OpenDatabase database = open()) {
             hold(database);
             for (int i = 0; i < CALLERS; i++) {

@@ -178,7 +178,7 @@ class PeerIdentityTest {
     }
 
     @Test
-    void a_device_with_a_server_accepts_no_stranger_before_its_login_after_it_or_after_its_end() throws Exception {
+    void a_device_with_a_server_never_accepts_a_stranger() throws Exception {
         OpenDatabase device = device();
         device.sync().logins().expect(service.address);
         insert(listening(device), "secret");
@@ -320,7 +320,7 @@ class PeerIdentityTest {
     }
 
     @Test
-    void the_permissions_are_those_of_the_newest_certificate_even_if_they_exceed_a_tls_message() throws Exception {
+    void the_newest_certificate_sets_the_permissions_at_any_size() throws Exception {
         OpenDatabase source = listening(loggedIn(PROVIDER));
         insert(source, "b");
         List<String> many = new ArrayList<>(List.of("a", "d"));

@@ -113,7 +113,7 @@ class RoutedQueryTest {
     }
 
     @Test
-    void a_replayed_request_does_not_run_again_and_a_replayed_response_is_not_believed() {
+    void replayed_frames_have_no_effect() {
         assertThat(chain.outcome()).isEqualTo("rows");
         List<byte[]> request = List.copyOf(chain.end(1, 2).sent);
         List<byte[]> response = new ArrayList<>(chain.end(1, 0).sent);

@@ -48,7 +48,7 @@ class PageTransactionsTest {
     }
 
     @Test
-    void the_next_leader_confirms_a_commit_and_rejects_the_rest_of_an_open_transaction() {
+    void only_a_committed_transaction_survives_a_change_of_leader() {
         Sent commit = commit(beginAndInsert());
         Value reply = commit.reply();
         Value.Struct open = beginAndInsert();

@@ -196,7 +196,7 @@ class StoredRepliesTest {
     }
 
     @Test
-    void a_write_whose_stored_reply_has_expired_is_not_run_again_and_other_writes_run() {
+    void a_write_whose_stored_reply_has_expired_is_not_run_again() {
         tabs.execute(INSERT).reply();
         List<Sent> calls = writeAndDie(1100, INCREMENT + " RETURNING '" + "x".repeat(1000) + "' AS padding");
         Value.Struct afterClockWasSetBack = Tabs.query(INCREMENT).with("sentAt", Value.of(-1));

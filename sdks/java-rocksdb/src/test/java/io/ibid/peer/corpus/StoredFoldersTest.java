@@ -173,7 +173,7 @@ class StoredFoldersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"2026-11", "2026-12"})
-    void a_device_from_before_the_first_release_opens_whole_and_syncs_with_a_new_peer(String name) throws IOException {
+    void a_device_from_before_the_first_release_syncs_with_a_new_peer(String name) throws IOException {
         unzip(name);
         try (OpenDatabase device = OpenDatabase.open(deviceOptions());
                 InputStream answered = resource(name + ".txt")) {

@@ -50,7 +50,7 @@ final class DamageTest {
 
     @Test
     @Tag("slow")
-    void a_flipped_bit_anywhere_in_the_head_of_the_last_records_of_the_log_is_refused_by_name() throws IOException {
+    void a_flipped_bit_in_the_head_of_a_log_record_is_refused() throws IOException {
         writeLogOnly(ENTRIES);
         Path log = only(original, ".log");
         byte[] content = Files.readAllBytes(log);

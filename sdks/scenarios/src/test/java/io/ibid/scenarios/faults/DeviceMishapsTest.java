@@ -85,7 +85,7 @@ final class DeviceMishapsTest {
     }
 
     @Test
-    void the_work_of_a_user_is_hidden_from_the_next_one_and_arrives_under_his_login() throws Exception {
+    void the_work_of_a_user_arrives_unseen_under_the_next_login() throws Exception {
         App till = start("till");
         till.logIn("ann");
         long ofAnn = till.insertPhoto("ann", "pie", photo);
@@ -106,7 +106,7 @@ final class DeviceMishapsTest {
     }
 
     @Test
-    void orders_and_a_photo_pass_in_both_directions_over_a_link_that_keeps_breaking() throws Exception {
+    void all_data_passes_over_a_link_that_keeps_breaking() throws Exception {
         Map<OutputStream, Integer> passed = new ConcurrentHashMap<>();
         Cable.Passage breaking = (buffer, length, out) -> {
             if (passed.merge(out, length, Integer::sum) > BYTES_BEFORE_BREAK) {

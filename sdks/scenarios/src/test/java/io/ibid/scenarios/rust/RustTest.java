@@ -68,8 +68,7 @@ final class RustTest extends ScenarioSuite {
 
     @Test
     @Tag("long")
-    void the_rule_for_values_holds_with_the_options_of_serde_json_and_other_libraries(@TempDir Path folder)
-            throws Exception {
+    void the_rule_for_values_holds_with_other_libraries(@TempDir Path folder) throws Exception {
         Command.of("cp", "-R", rust.sources().resolve("tests"), folder).output();
         Path project = folder.resolve("tests/libraries");
         addCrate(project, rust.sources());

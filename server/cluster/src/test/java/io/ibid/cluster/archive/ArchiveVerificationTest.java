@@ -77,7 +77,7 @@ final class ArchiveVerificationTest {
     }
 
     @Test
-    void a_restart_finds_a_flipped_byte_and_reports_it_until_the_object_is_put_back() throws Exception {
+    void a_flipped_byte_is_reported_until_the_object_is_put_back() throws Exception {
         Path segment = archiveThreeOrders();
         String name = segment.getParent().getFileName().toString();
         flipByte(segment);

@@ -285,7 +285,7 @@ class ReplicaTest {
     }
 
     @Test
-    void a_replica_behind_a_trimmed_log_skips_a_damaged_checkpoint_and_loads_the_next() {
+    void a_replica_behind_a_trimmed_log_skips_a_damaged_checkpoint() {
         try (TestReplica a = open("a")) {
             OpenDatabase database = a.lead();
             insert(database, "old");

@@ -114,7 +114,7 @@ final class KeysTest {
     }
 
     @Test
-    void a_key_expires_after_a_year_unless_told_otherwise_and_the_operator_key_never() {
+    void an_api_key_expires_after_a_year_by_default() {
         String standard = create("'name': 'standard', 'role': 'read'");
         String brief = create("'name': 'brief', 'role': 'read', 'expires': '12h'");
         String lasting = create("'name': 'lasting', 'role': 'read', 'expires': 'never'");

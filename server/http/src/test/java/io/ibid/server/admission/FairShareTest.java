@@ -32,7 +32,7 @@ final class FairShareTest {
     }
 
     @Test
-    void a_credential_gets_half_a_restricted_one_a_quarter_and_a_database_two_thirds() {
+    void each_kind_of_client_gets_its_fraction_of_the_capacity() {
         List<Lease> lone = takeAll(key("a", "first"), NO_LIMIT);
         assertThat(lone).hasSize(48);
         lone.forEach(Lease::close);

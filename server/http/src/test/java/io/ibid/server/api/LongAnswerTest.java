@@ -54,7 +54,7 @@ final class LongAnswerTest {
     }
 
     @Test
-    void an_answer_above_the_limit_is_400_names_the_limit_and_leaves_nothing_behind() throws Exception {
+    void a_response_above_the_limit_is_refused_with_400() throws Exception {
         HttpResponse<String> response = server.execute("ROWS 5000 1000");
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(TestServer.error(response, "code")).isEqualTo("query/execution");

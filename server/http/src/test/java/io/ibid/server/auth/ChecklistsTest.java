@@ -128,7 +128,7 @@ final class ChecklistsTest {
     }
 
     @Test
-    void a_refused_edit_outlasts_an_eviction_by_a_subquery_and_is_saved_with_its_photo() throws IOException {
+    void a_refused_edit_outlasts_an_eviction_by_a_subquery() throws IOException {
         AtomicReference<String> writable = ann.observe(
                 "SELECT _id FROM jobs j WHERE EXISTS (SELECT 1 FROM checks c WHERE c.job = j._id AND may_write('checks', c._id)) ORDER BY _id");
         Wait.until(writable::get, "[{_id:1}, {_id:2}]"::equals);

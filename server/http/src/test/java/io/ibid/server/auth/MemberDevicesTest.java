@@ -100,7 +100,7 @@ final class MemberDevicesTest {
     }
 
     @Test
-    void a_share_and_its_end_take_effect_without_a_login_but_a_revocation_needs_one() {
+    void only_a_revocation_needs_a_new_login_to_take_effect() {
         rows(server, share("b", "ann"));
         awaitJobs(device, "a", "b");
         rows(device, "UPDATE jobs SET note = 'done' WHERE _id = 'b'");

@@ -225,7 +225,7 @@ final class MemberRequestsTest {
     }
 
     @Test
-    void a_set_that_fails_gives_its_user_503_without_the_cause_and_stops_nobody_else() throws Exception {
+    void a_failing_set_gives_503_only_to_its_user() throws Exception {
         webhook.permissions = JobsWebhook.FRAGILE;
         String token = JobsWebhook.failingToken(server, ann);
         for (HttpResponse<String> response : List.of(

@@ -215,7 +215,7 @@ final class SeveralTransportsTest {
     }
 
     @Test
-    void a_device_carries_changes_and_attachments_to_the_server_within_its_permissions() throws Exception {
+    void a_carrier_relays_only_what_its_permissions_cover() throws Exception {
         FakeProvider service = closing(new FakeProvider());
         RealServer server = closing(new RealServer(
                 folder.resolve("server"),

@@ -121,7 +121,7 @@ final class SharedTillTest {
     }
 
     @Test
-    void a_revoked_users_order_waits_for_her_and_holds_back_no_write_of_the_next_user() {
+    void a_revoked_users_order_holds_back_no_write_of_the_next_user() {
         till.sync.stop();
         CompletableFuture<Void> ofAnn = order("north");
         till.getAuth().logout(null);
@@ -154,7 +154,7 @@ final class SharedTillTest {
     }
 
     @Test
-    void users_switch_by_their_secrets_without_the_server_and_each_has_the_own_rights() {
+    void users_switch_offline_by_their_secrets() {
         remember("1111");
         logIn("ben", "south");
         remember("2222");
@@ -337,7 +337,7 @@ final class SharedTillTest {
     }
 
     @Test
-    void an_eviction_by_id_keeps_an_unsynced_order_and_deleting_its_row_gives_it_up() {
+    void deleting_the_row_of_an_evicted_order_gives_it_up() {
         till.sync.stop();
         rows(till, insertOrder("north"));
         rows(till, "EVICT FROM orders WHERE _id = {'shop': 'north'}");
@@ -352,7 +352,7 @@ final class SharedTillTest {
     }
 
     @Test
-    void a_narrower_login_hides_and_keeps_an_order_although_evict_may_retain_nothing() {
+    void a_narrower_login_keeps_an_order_although_evict_may_retain_nothing() {
         till.sync.stop();
         rows(till, "ALTER SYSTEM SET evict_unsynced_documents_max = 0");
         rows(till, insertOrder("north"));

@@ -492,7 +492,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void a_device_reaches_the_leader_of_the_database_that_its_login_and_its_hello_name() throws Exception {
+    void a_device_reaches_the_leader_of_its_own_database() throws Exception {
         leader.call("POST", "/api/v5/databases", "{'id':'shop'}");
         for (Node entry : List.of(leader, front)) {
             try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "shop"))) {

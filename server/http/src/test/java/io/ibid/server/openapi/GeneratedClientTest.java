@@ -26,7 +26,7 @@ final class GeneratedClientTest {
     Path directory;
 
     @Test
-    void a_generated_client_executes_statements_manages_keys_and_transfers_attachments() throws Exception {
+    void a_generated_client_works_against_the_server() throws Exception {
         Path jars = Path.of(Objects.requireNonNull(System.getProperty("ibid.openapi.generator"), "set by pom.xml"));
         String classPath = "classes" + File.pathSeparator + jars + File.separator + "*";
         try (RealServer server = new RealServer(directory.resolve("server"))) {

@@ -105,7 +105,7 @@ class UnsyncedEvictionsTest {
 
     @Test
     @Tag("slow")
-    void at_the_limit_the_statement_is_refused_as_a_whole_and_zero_turns_retention_off() throws Exception {
+    void the_retention_limit_refuses_a_whole_eviction_unless_it_is_zero() throws Exception {
         try (Ditto till = till(FreePort.choose())) {
             run(till, "ALTER SYSTEM SET evict_unsynced_documents_max = 1");
             run(till, "INSERT INTO orders DOCUMENTS ({'status': 'COMPLETE'}), ({'status': 'COMPLETE'})");

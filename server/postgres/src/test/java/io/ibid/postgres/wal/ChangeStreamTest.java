@@ -143,7 +143,7 @@ class ChangeStreamTest {
     }
 
     @Test
-    void a_copy_and_its_stream_have_each_change_once_also_after_an_interrupted_copy() throws Exception {
+    void each_change_arrives_once_despite_an_interrupted_copy() throws Exception {
         database.execute("""
                 CREATE TABLE t (id int PRIMARY KEY, body text); INSERT INTO t SELECT generate_series(1, %d);
                 CREATE TABLE u (LIKE t INCLUDING ALL); INSERT INTO u SELECT i, repeat('x', %d) FROM generate_series(1, 3) i""".formatted(Copy.BATCH_ROWS + 1, Copy.BATCH_BYTES / 2));

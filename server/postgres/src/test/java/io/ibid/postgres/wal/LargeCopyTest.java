@@ -28,7 +28,7 @@ class LargeCopyTest {
     private Path folder;
 
     @Test
-    void a_copy_of_a_million_rows_survives_a_kill_and_the_changes_during_the_outage() throws Exception {
+    void a_copy_of_a_million_rows_survives_a_kill() throws Exception {
         fill(ROWS);
         assertThat(server("die").run().code()).isEqualTo(KILLED);
         database.execute("DELETE FROM t WHERE n <= 10; UPDATE t SET n = -n WHERE n <= 20");

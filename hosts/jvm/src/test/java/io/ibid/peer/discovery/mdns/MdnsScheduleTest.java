@@ -45,7 +45,7 @@ final class MdnsScheduleTest {
     }
 
     @Test
-    void a_flood_of_queries_gets_one_announcement_a_second_and_replaces_our_queries() {
+    void a_flood_of_queries_gets_one_announcement_a_second() {
         run(20, nowMs -> {
             schedule.onQueryHeard(nowMs);
             schedule.requestAnnouncement(nowMs);

@@ -105,7 +105,7 @@ final class DirectoryLockTest {
 
     @Test
     @DisabledOnOs(OS.WINDOWS)
-    void a_new_directory_is_closed_to_other_users_and_an_existing_one_stays_as_it_is() throws IOException {
+    void only_a_new_directory_is_closed_to_other_users() throws IOException {
         Path directory = folder.resolve("a/database");
         DirectoryLock.acquire(directory).close();
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)))

@@ -41,7 +41,7 @@ class CommitWatchTest {
     }
 
     @Test
-    void who_waits_sleeps_until_its_commit_is_published_and_is_woken_by_nothing_else() throws Exception {
+    void a_waiter_is_woken_only_by_its_own_commit() throws Exception {
         AtomicReference<Thread> thread = new AtomicReference<>();
         CompletableFuture<Boolean> waiting = CompletableFuture.supplyAsync(() -> {
             thread.set(Thread.currentThread());

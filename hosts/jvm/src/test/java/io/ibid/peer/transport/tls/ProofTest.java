@@ -30,7 +30,7 @@ class ProofTest {
     }
 
     @Test
-    void a_renewal_needs_a_certificate_of_our_authority_for_the_same_peer_and_grant() throws IOException {
+    void a_renewal_needs_a_matching_certificate_of_our_authority() throws IOException {
         CertificateAuthority authority = authority("ours");
         PeerKey peer = newPeer();
         long nowMs = System.currentTimeMillis();

@@ -36,8 +36,7 @@ class CloseDuringWriteTest {
 
     @ParameterizedTest
     @EnumSource(StoreKind.class)
-    void a_write_that_outlasts_the_drain_is_cancelled_and_is_no_failure_of_the_storage(
-            StoreKind kind, @TempDir Path folder) {
+    void a_write_that_outlasts_the_drain_is_cancelled_cleanly(StoreKind kind, @TempDir Path folder) {
         DatabaseOptions options = kind.chosenIn(DatabaseOptions.peer(folder, "t"));
         try (LogLines log = new LogLines("io.ibid.core.database.WritePath");
                 OpenDatabase database = OpenDatabase.open(options)) {

@@ -110,7 +110,7 @@ class DisplacedFolderTest {
     }
 
     @Test
-    void a_removed_folder_is_reported_before_anybody_writes_and_is_not_created_again() {
+    void a_removed_folder_is_reported_instead_of_being_recreated() {
         // RocksDB creates and deletes files in the background, so one pass may not empty the folder.
         Wait.until(() -> removeTree(folder.toFile()));
         assertThat(Folders.run(database, "SELECT * FROM system:sync_diagnosis").toString())

@@ -50,7 +50,7 @@ class LocalStateTest {
 
     @Test
     @Tag("slow")
-    void entries_survive_a_new_store_id_and_a_salvage_which_drops_only_a_damaged_one() throws Exception {
+    void a_salvage_drops_only_a_damaged_entry() throws Exception {
         try (OpenDatabase database =
                 OpenDatabase.open(StoreKind.ROCKSDB.chosenIn(DatabaseOptions.peer(temporary.resolve("first"), "t")))) {
             database.localState().put("keys", "a", ONE);

@@ -369,7 +369,7 @@ class SelfSalvageTest {
     }
 
     @Test
-    void a_damaged_last_commit_is_listed_once_although_an_opening_that_ended_early_has_met_it() throws IOException {
+    void a_damaged_last_commit_is_listed_once_despite_an_aborted_opening() throws IOException {
         killAndSpoilLastCommit();
         new DatabaseDirectory(kind.options(till.folder)).close();
         assertLastCommitIsListed();
@@ -388,7 +388,7 @@ class SelfSalvageTest {
     }
 
     @Test
-    void last_commits_are_listed_if_the_journal_is_replaced_by_an_older_version_of_the_same_run() throws IOException {
+    void last_commits_are_listed_after_a_rollback_of_the_journal() throws IOException {
         Path journal;
         byte[] older;
         try (Tuning.Scope scope =
