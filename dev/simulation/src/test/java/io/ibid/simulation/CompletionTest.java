@@ -96,6 +96,95 @@ class CompletionTest extends SessionFixture {
     }
 
     @Test
+    void an_evicted_document_is_back_before_the_wait_ends() {
+        lab.write(device, t -> Lab.evict(t, "orders", "first"));
+        for (int ms = 0; ms < 1_000 && !isComplete() && !mayStopWaiting(device); ms++) {
+            lab.run(1);
+        }
+
+        assertThat(isComplete()).isTrue();
+        assertThat(Lab.knows(device, "orders", "first")).isTrue();
+    }
+
+    @Test
+    void an_offline_eviction_ends_a_past_completion() {
+        server.die(false);
+        lab.run(5_000);
+        assertThat(wasComplete(device)).isTrue();
+
+        lab.write(device, t -> Lab.evict(t, "orders", "first"));
+        assertThat(wasComplete(device)).isFalse();
+
+        device.die(false);
+        lab.start(device, List.of(), ORDERS);
+        lab.run(100);
+        assertThat(wasComplete(device)).isFalse();
+    }
+
+    @Test
+    void a_completion_after_an_eviction_counts_offline() {
+        lab.write(device, t -> Lab.evict(t, "orders", "first"));
+        runUntil(this::isComplete);
+        server.die(false);
+        lab.run(5_000);
+
+        assertThat(wasComplete(device)).isTrue();
+    }
+
+    private static boolean wasComplete(SimulatedPeer peer) {
+        return Lab.row(peer, "sync_subscriptions", ORDERS).get("was_complete").equals(Value.TRUE);
+    }
+
+    @Test
+    void an_empty_neighbour_is_no_past_completion_during_the_servers_backfill() {
+        addOrders();
+        SimulatedPeer neighbour = lab.peer(false);
+        SimulatedPeer report = lab.peer(false);
+        lab.start(neighbour, List.of(), ORDERS);
+        lab.start(report, List.of(neighbour, server), ORDERS);
+        Lab.process(report).database().sync().deliveries().expectServer();
+
+        runUntil(() -> wasComplete(report));
+
+        assertThat(Lab.knows(report, "orders", "o0")).isTrue();
+    }
+
+    @Test
+    void a_failure_on_the_former_network_does_not_end_the_wait() {
+        server.die(false);
+        SimulatedPeer neighbour = lab.peer(false);
+        SimulatedPeer report = lab.peer(false);
+        lab.start(neighbour, List.of(), ORDERS);
+        lab.start(report, List.of(neighbour, server), ORDERS);
+        runUntil(() -> mayStopWaiting(report));
+
+        lab.start(server, List.of());
+        Lab.process(report).database().sync().onNetworkChanged();
+        runUntil(() -> mayStopWaiting(report));
+
+        assertThat(Lab.knows(report, "orders", "first")).isTrue();
+    }
+
+    @Test
+    void a_failure_before_the_first_login_does_not_end_the_wait() {
+        CrewLab crew = new CrewLab(Lab.slow(50_000));
+        lab = crew.lab;
+        crew.sell(crew.server, "bob/1", 300);
+        SimulatedPeer neighbour = crew.tablet("cat");
+        crew.server.die(false);
+        SimulatedPeer tablet = lab.peer(false);
+        lab.start(tablet, List.of(crew.server), ORDERS);
+        lab.run(60_000);
+
+        lab.start(crew.server, List.of());
+        tablet.logIn(crew.grant("ann"));
+        Lab.process(tablet).database().sync().connect(neighbour.address());
+        runUntil(() -> mayStopWaiting(tablet));
+
+        assertThat(Lab.knows(tablet, "orders", "bob/1")).isTrue();
+    }
+
+    @Test
     void commits_of_other_collections_do_not_delay_completion() {
         device.die(false);
         lab.write(server, t -> Lab.insert(t, "notes", "n", "text", "x"));

@@ -269,6 +269,10 @@ public final class SyncEngine {
         boolean isSameCredential =
                 isSameLogin && login.grant().permissions().equals(before.grant().permissions());
         host.access().setLogin(login);
+        if (!login.grant().userId().isEmpty()) {
+            sessions.onLoggedIn(before.grant().userId().isEmpty()
+                    || before.grant().isExpiredAt(host.env().clock().wallMs()));
+        }
         if (!isSameCredential || !isSameSigner) {
             sessions.all().stream()
                     .filter(session -> !isSameLogin || !isSameSigner || !session.followsOwnSets())
@@ -421,6 +425,9 @@ public final class SyncEngine {
         status.scheduleRefresh();
         sessions.dispatcher().onCommit(commit);
         tombstoneIndexer.onCommit(commit);
+        if (commit.evicts()) {
+            status.onEviction();
+        }
     }
 
     /** Ends all sessions, because a failed read may have made any of them miss a commit or its next step. */

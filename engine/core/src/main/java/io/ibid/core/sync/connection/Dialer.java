@@ -68,6 +68,9 @@ final class Dialer implements Links.Dialler {
     /** Why the last attempt failed; null after a success. */
     private @Nullable ConnectionFailure lastFailure;
 
+    /** Whether a login or a change of the network has followed the last failure, so that the next attempt may well succeed. */
+    private boolean isFailureOutdated;
+
     /** The cause that was last logged as a warning; empty after a success. */
     private String lastWarning = "";
 
@@ -113,7 +116,8 @@ final class Dialer implements Links.Dialler {
 
     AddressStatus status() {
         boolean isConnected = phase instanceof Connected(Session session) && session.isOpen();
-        return new AddressStatus(address, lastPeer, isConnected, isConnected ? null : lastFailure);
+        boolean isPending = !isConnected && (lastFailure == null || isFailureOutdated || phase instanceof Connected);
+        return new AddressStatus(address, lastPeer, isConnected, isPending, isConnected ? null : lastFailure);
     }
 
     boolean owns(Session session) {
@@ -162,6 +166,7 @@ final class Dialer implements Links.Dialler {
 
     void reportFailure(ConnectionFailure failure) {
         lastFailure = failure;
+        isFailureOutdated = false;
         String cause = failure.text();
         onStatusChanged.run();
         if (!cause.equals(lastWarning)) {
@@ -223,11 +228,25 @@ final class Dialer implements Links.Dialler {
         }
     }
 
+    void onLoggedIn(boolean wasLoggedOut) {
+        if (wasLoggedOut || (lastFailure != null && lastFailure.kind() == ConnectionFailure.Kind.NO_CREDENTIAL)) {
+            outdateFailure();
+        }
+    }
+
+    private void outdateFailure() {
+        if (lastFailure != null) {
+            isFailureOutdated = true;
+            onStatusChanged.run();
+        }
+    }
+
     /**
      * Starts the backoff over, because its failures happened on another network. That never postpones a dial, or a
      * network that keeps changing would prevent it.
      */
     void onNetworkChanged() {
+        outdateFailure();
         backoff.reset();
         if (phase instanceof BackingOff waiting) {
             long nowMs = env.clock().monotonicMs();

@@ -317,6 +317,11 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
         return isInBackground;
     }
 
+    /** @param wasLoggedOut whether this peer has had no valid login before */
+    public void onLoggedIn(boolean wasLoggedOut) {
+        dialers.values().forEach(dialer -> dialer.onLoggedIn(wasLoggedOut));
+    }
+
     public void onNetworkChanged() {
         dialers.values().forEach(Dialer::onNetworkChanged);
         all().forEach(Session::onNetworkChanged);

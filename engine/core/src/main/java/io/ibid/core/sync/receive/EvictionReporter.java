@@ -1,5 +1,7 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.sync.subscription.QueryKey;
+import java.util.SortedSet;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.Image;
@@ -34,6 +36,10 @@ final class EvictionReporter {
     private final ReceiveContext context;
     private List<DocumentKey> unsent = new ArrayList<>();
     private final Map<DocumentKey, Eviction> unconfirmed = new TreeMap<>();
+
+    /** The unconfirmed evictions of this session that a subscription may select, by collection. */
+    private final Map<String, Set<DocumentKey>> awaited = new TreeMap<>();
+
     private long lastForget;
     /** The last FORGET that an applied unit has confirmed; 0 stands for RESUME. */
     private long confirmedForget = -1;
@@ -197,6 +203,28 @@ final class EvictionReporter {
         return backlog.isEmpty() && confirmedForget >= backlogForget;
     }
 
+    /** Notes that an evicted document may come back, if it was queued. */
+    void await(DocumentKey key) {
+        if (unconfirmed.containsKey(key)) {
+            awaited.computeIfAbsent(key.collection(), first -> new TreeSet<>()).add(key);
+        }
+    }
+
+    private void awaitOnlyUnconfirmed() {
+        awaited.values().forEach(keys -> keys.removeIf(each -> !unconfirmed.containsKey(each)));
+        awaited.values().removeIf(Set::isEmpty);
+    }
+
+    /** Omits the queries on collections with a document that was evicted in this session, and may be about to come back. */
+    SortedSet<QueryKey> withoutAwaited(SortedSet<QueryKey> queries) {
+        if (awaited.isEmpty()) {
+            return queries;
+        }
+        SortedSet<QueryKey> rest = new TreeSet<>(queries);
+        rest.removeIf(query -> awaited.containsKey(query.collection()));
+        return rest;
+    }
+
     boolean arePagesConfirmed() {
         return backlog.isEmpty() && confirmedForget >= pageForget;
     }
@@ -225,6 +253,7 @@ final class EvictionReporter {
         markUnsent(documents, commit);
         context.session().whenRightsAreCurrent(() -> {
             documents.stream().filter(key -> !isRevealable(key)).forEach(unconfirmed::remove);
+            awaitOnlyUnconfirmed();
             add(revealable(documents), commit);
             flush.run();
         });
@@ -278,5 +307,6 @@ final class EvictionReporter {
     void confirm(long forgetSeen) {
         confirmedForget = forgetSeen;
         unconfirmed.values().removeIf(eviction -> eviction.forget <= forgetSeen);
+        awaitOnlyUnconfirmed();
     }
 }

@@ -78,7 +78,7 @@ final class ReceiveProgress {
     CompletedPosition completed() {
         ResumeToken token = tokens.current();
         return token != null && token.commit() >= helloHead && evictions.isBacklogConfirmed()
-                ? new CompletedPosition(token.commit(), token.complete())
+                ? new CompletedPosition(token.commit(), evictions.withoutAwaited(token.complete()))
                 : CompletedPosition.NONE;
     }
 }

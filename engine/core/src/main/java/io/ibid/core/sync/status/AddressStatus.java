@@ -13,12 +13,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param peer the remote peer that last answered there; null when none has
  * @param isConnected whether a session runs over this address
+ * @param isPending whether the outcome of connecting is open: a handshake is in flight, or no attempt has failed since the
+ *     last session, the login or a change of the network
  * @param failure why the last attempt to connect failed; null after a success, and before the first attempt has ended
  */
 public record AddressStatus(
         String address,
         @Nullable PeerKey peer,
         boolean isConnected,
+        boolean isPending,
         @Nullable ConnectionFailure failure) {
 
     /**

@@ -3,15 +3,14 @@ package io.ibid.core.sync.status;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.sync.subscription.Priority;
-import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.value.Value;
 import java.util.List;
-import java.util.Set;
 
 /**
  * One row of {@code system:sync_subscriptions} at one moment. Immutable.
  *
  * @param isPartial whether a progressive initial sync of the query is still running
+ * @param awaitsDial whether a configured address is pending, since an empty neighbour may well connect before the server
  * @param receivedDocuments of the unfinished backfill
  * @param fraction the estimated share of that backfill that has arrived
  */
@@ -20,6 +19,7 @@ record SubscriptionStatus(
         Priority priority,
         List<Source> sources,
         boolean isPartial,
+        boolean awaitsDial,
         long receivedDocuments,
         double fraction) {
 
@@ -36,15 +36,14 @@ record SubscriptionStatus(
 
     /** Returns the status of a subscription that the loop has yet to add. */
     static SubscriptionStatus waiting(SubscriptionQuery query, Priority priority) {
-        return new SubscriptionStatus(query, priority, List.of(), false, 0, 0);
+        return new SubscriptionStatus(query, priority, List.of(), false, false, 0, 0);
     }
 
     boolean isComplete() {
-        return !sources.isEmpty() && !isPartial && sources.stream().allMatch(Source::isComplete);
+        return !sources.isEmpty() && !isPartial && !awaitsDial && sources.stream().allMatch(Source::isComplete);
     }
 
-    /** @param completed the queries that an earlier session has completed */
-    Value.Struct row(Set<QueryKey> completed) {
+    Value.Struct row(boolean wasComplete) {
         Value.Struct.Builder links = Value.Struct.builder();
         for (Source source : sources) {
             links.put(
@@ -60,7 +59,7 @@ record SubscriptionStatus(
                 .put("args", query.arguments())
                 .put("priority", Value.of(priority.text()))
                 .put("state", Value.of(sources.isEmpty() ? "waiting" : isComplete() ? "complete" : "syncing"))
-                .put("was_complete", Value.of(isComplete() || completed.contains(QueryKey.of(query))))
+                .put("was_complete", Value.of(wasComplete))
                 .put("progress", Value.of(isComplete() ? 1.0 : fraction))
                 .put("received_documents", Value.of(receivedDocuments))
                 .put("links", links.build())

@@ -20,16 +20,18 @@ import java.util.TreeMap;
  *
  * @param sources the connected remote peers that get the subscriptions
  * @param partial the queries of a progressive initial sync that is still running
+ * @param awaitsDial whether a configured address is pending
  * @param backfills the queries with an unfinished backfill
  */
 record SubscriptionStatuses(
         List<Registered> registered,
         SortedMap<PeerKey, CompletedPosition> sources,
         SortedSet<QueryKey> partial,
+boolean awaitsDial,
         SortedMap<QueryKey, ArrivedShare> backfills) {
 
     /** Loop only. */
-    static SubscriptionStatuses of(SortedMap<PeerKey, Session> open, SyncHost host) {
+    static SubscriptionStatuses of(SortedMap<PeerKey, Session> open, boolean awaitsDial, SyncHost host) {
         List<Registered> registered = host.subscriptions().queriesWithPriorities();
         SortedMap<PeerKey, CompletedPosition> sources = new TreeMap<>();
         if (!registered.isEmpty()) { // a server has no subscriptions, and thousands of sessions
@@ -43,6 +45,7 @@ record SubscriptionStatuses(
                 registered,
                 sources,
                 host.progressiveSync().queries(),
+awaitsDial,
                 host.backfillCounts().furthest());
     }
 
@@ -52,6 +55,15 @@ record SubscriptionStatuses(
 
     boolean areComplete() {
         return registered.stream().map(this::statusOf).allMatch(SubscriptionStatus::isComplete);
+    }
+
+    /** Returns whether there are sources, none is still to come, and each has completed some query. */
+    boolean areSourcesCaughtUp() {
+        return !sources.isEmpty() && !awaitsDial && sources.values().stream().noneMatch(each -> each.queries().isEmpty());
+    }
+
+    boolean isCompleteAtAllSources(QueryKey query) {
+        return !partial.contains(query) && sources.values().stream().allMatch(each -> each.queries().contains(query));
     }
 
     private SubscriptionStatus statusOf(Registered subscription) {
@@ -65,6 +77,7 @@ record SubscriptionStatuses(
                 subscription.priority(),
                 links,
                 partial.contains(query),
+awaitsDial,
                 arrived.documents(),
                 arrived.fraction());
     }

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class SubscriptionsCollection implements SystemCollection {
     private final Subscriptions subscriptions;
     private final SyncStatus status;
-    private final Supplier<Published> published;
+    private final PastCompletions completions;
     private final Timers timers;
     private final Supplier<StatementOptions> options;
 
@@ -48,19 +48,19 @@ final class SubscriptionsCollection implements SystemCollection {
     SubscriptionsCollection(
             Subscriptions subscriptions,
             SyncStatus status,
-            Supplier<Published> published,
+            PastCompletions completions,
             Timers timers,
             Supplier<StatementOptions> options) {
         this.subscriptions = subscriptions;
         this.status = status;
-        this.published = published;
+        this.completions = completions;
         this.timers = timers;
         this.options = options;
     }
 
     @Override
     public Object stamp(Published now) {
-        return List.of(status.subscriptions(), subscriptions.admissions(), List.copyOf(deleted), readRulesSince(now));
+        return List.of(status.subscriptions(), subscriptions.admissions(), List.copyOf(deleted), completions.stamp(now));
     }
 
     @Override
@@ -71,14 +71,13 @@ final class SubscriptionsCollection implements SystemCollection {
     /** Reflects a registration, an INSERT or a DELETE at once, although the loop applies it a little later. */
     @Override
     public List<Value.Struct> rows() {
-        List<Value.Struct> rows = new ArrayList<>();
         SortedSet<String> listed = new TreeSet<>();
-        SortedSet<QueryKey> completed = completedQueries();
+        List<SubscriptionStatus> shown = new ArrayList<>();
         for (SubscriptionStatus subscription : status.subscriptions().all()) {
             String id = subscription.query().name();
             if (!deleted.contains(id)) {
                 listed.add(id);
-                rows.add(subscription.row(completed));
+                shown.add(subscription);
             }
         }
         SortedMap<String, Subscriptions.Registered> unlisted = new TreeMap<>();
@@ -89,38 +88,9 @@ final class SubscriptionsCollection implements SystemCollection {
             }
         }
         for (Subscriptions.Registered waiting : unlisted.values()) {
-            rows.add(SubscriptionStatus.waiting(waiting.query(), waiting.priority())
-                    .row(completed));
+            shown.add(SubscriptionStatus.waiting(waiting.query(), waiting.priority()));
         }
-        return rows;
-    }
-
-    /**
-     * Returns the queries that a remote peer has completed under the present user's read rules. The stored resume tokens
-     * name them, so they are known offline and after a restart.
-     */
-    private SortedSet<QueryKey> completedQueries() {
-        SortedSet<QueryKey> completed = new TreeSet<>();
-        try (Published now = published.get()) {
-            long since = readRulesSince(now);
-            now.tokens().values().stream()
-                    .filter(token -> since == 0 || token.ownCommit() > since)
-                    .forEach(token -> completed.addAll(completeIn(token.bytes())));
-        }
-        return completed;
-    }
-
-    private static SortedSet<QueryKey> completeIn(byte[] resumeToken) {
-        try {
-            return ResumeToken.decode(resumeToken).complete();
-        } catch (MalformedException unreadable) {
-            return new TreeSet<>(); // the next session with this sender starts from the beginning
-        }
-    }
-
-    private static long readRulesSince(Published now) {
-        LoginTable.ReadRules rules = LoginTable.readRules(now.image());
-        return rules == null ? 0 : rules.since();
+        return completions.rows(shown);
     }
 
     @Override

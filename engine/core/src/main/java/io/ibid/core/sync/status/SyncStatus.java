@@ -107,6 +107,7 @@ public final class SyncStatus {
     private final SyncReads reads;
     private final CoalescingTimer refreshTimer;
     private final SubscriptionsCollection subscriptions;
+    private final PastCompletions completions;
     private final Degradations degradations;
     private final UndeliveredWork undelivered = new UndeliveredWork();
     private final List<Runnable> listeners = new ArrayList<>();
@@ -126,14 +127,15 @@ public final class SyncStatus {
             this.reads = now.syncReads();
         }
         this.refreshTimer = new CoalescingTimer(host.env().timers(), this::refresh);
+        this.completions = new PastCompletions(host, this::peerStatuses);
         this.subscriptions = new SubscriptionsCollection(
-                host.subscriptions(), this, host::published, host.env().timers(), statements);
+                host.subscriptions(), this, completions, host.env().timers(), statements);
         this.degradations =
                 new Degradations(host.config().peerKey(), host.peers().setAside());
         this.snapshot = new Snapshot(
                 List.of(),
                 List.of(),
-                SubscriptionStatuses.of(open, host),
+                SubscriptionStatuses.of(open, false, host),
                 ownAccess(host),
                 host.access().scopes(),
                 SyncTotals.of(host.peers().traffic()));
@@ -152,14 +154,31 @@ public final class SyncStatus {
         host.env().timers().assertOnLoop();
 
         host.peers().takeStaleStatus().forEach(this::refreshEntry);
+        List<AddressStatus> addresses = connections.addresses();
+        SubscriptionStatuses statuses = SubscriptionStatuses.of(open, addresses.stream().anyMatch(this::isPending), host);
+        completions.onRefreshed(statuses);
         snapshot = new Snapshot(
                 List.copyOf(entries.values()),
-                connections.addresses(),
-                SubscriptionStatuses.of(open, host),
+                addresses,
+                statuses,
                 ownAccess(host),
                 host.access().scopes(),
                 SyncTotals.of(host.peers().traffic()));
         listeners.forEach(Runnable::run);
+    }
+
+    /** An address whose peer is connected in another way is not dialled. */
+    private boolean isPending(AddressStatus address) {
+        PeerKey peer = address.peer();
+        return address.isPending() && (peer == null || !open.containsKey(peer));
+    }
+
+    /** Called after a commit that has evicted documents, so that no row claims to be complete without them. Loop only. */
+    public void onEviction() {
+        completions.onEviction();
+        if (host.access().isDevice() && !snapshot.subscriptions().sources().isEmpty()) {
+            refresh();
+        }
     }
 
     /** Adds a listener that runs after each refresh. Loop only. */
@@ -264,11 +283,7 @@ public final class SyncStatus {
         }
     }
 
-    /**
-     * Returns whether every registered subscription was complete at the last refresh. A configured address whose dial
-     * has no outcome yet counts as incomplete, since an empty neighbour may well connect sooner than the server. Loop
-     * only.
-     */
+    /** Returns whether every registered subscription was complete at the last refresh. Loop only. */
     public boolean areSubscriptionsComplete() {
         Snapshot current = snapshot;
         if (!current.subscriptions().areComplete()) {
@@ -276,13 +291,7 @@ public final class SyncStatus {
         }
         Set<QueryKey> listed = new TreeSet<>();
         current.subscriptions().registered().forEach(subscription -> listed.add(QueryKey.of(subscription.query())));
-        return host.subscriptions().registered().stream().allMatch(each -> listed.contains(QueryKey.of(each.query())))
-                && (listed.isEmpty() || current.addresses().stream().allMatch(this::hasOutcome));
-    }
-
-    private boolean hasOutcome(AddressStatus address) {
-        PeerKey peer = address.peer();
-        return address.failure() != null || (peer != null && open.containsKey(peer));
+        return host.subscriptions().registered().stream().allMatch(each -> listed.contains(QueryKey.of(each.query())));
     }
 
     public UndeliveredWork undelivered() {
@@ -370,6 +379,10 @@ public final class SyncStatus {
                 new UndeliveredCollection(host, undelivered),
                 new ReadOnlyCollection("unsynced_evictions", this::unsyncedEvictionRows, undelivered::stamp),
                 degradations);
+    }
+
+    private List<PeerStatus> peerStatuses() {
+        return snapshot.peers();
     }
 
     SubscriptionStatuses subscriptions() {
