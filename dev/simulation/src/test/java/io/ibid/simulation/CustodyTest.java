@@ -5,6 +5,7 @@ import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.attachment.store.Blob;
+import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
 import io.ibid.core.store.Decided;
@@ -700,7 +701,7 @@ class CustodyTest {
 
     // ---- a server that is restored after a change of user
 
-    /** Ann's sale is delivered, Cat logs in, and the server loses the sale. */
+    /** Ann's sale is delivered, her permit expires, Cat logs in, and the server loses the sale. */
     @ParameterizedTest
     @CsvSource({"true, 0", "true, 5000", "false, 0", "false, 5000"})
     void a_former_users_sale_returns_although_the_next_user_evicts_it(boolean isNoticed, long delayMs) {
@@ -711,6 +712,9 @@ class CustodyTest {
         lab.write(server, t -> Lab.set(t, PHOTOS, "f1/own", "note", "checked"));
         lab.run(1_000);
         fixture.disconnect(ann, server);
+        long nowMs = Lab.process(ann).wallMs();
+        ann.logIn(new Grant("a", CREW, Value.Struct.EMPTY, false, nowMs, nowMs + 1_000));
+        lab.run(2_000);
         logIn("cat", SimulatedAuthority.permit(PHOTOS, "true", "false"));
         server.die(/* isPowerCut= */ false);
         server.restore(backup, isNoticed);

@@ -128,6 +128,17 @@ class RestoredServerTest {
             lab.run(5_000);
         }
 
+        String presentUser() {
+            return database(till).sync().access().login().grant().userId();
+        }
+
+        /** Replaces the present login by one that expires, so that no later user can deliver under its permit. */
+        void expirePermit() {
+            long nowMs = Lab.process(till).wallMs();
+            till.logIn(new Grant(presentUser(), Permissions.ALL, Value.Struct.EMPTY, false, nowMs, nowMs + 1_000));
+            lab.run(2_000);
+        }
+
         String done(String order) {
             return Lab.field(server, "orders", order, "done");
         }
@@ -593,6 +604,7 @@ class RestoredServerTest {
     void a_login_deletes_the_delivered_copies_that_it_may_not_read() {
         Blob photo = shop.photograph("p", 300_000);
         shop.finishAndEvict("2");
+        shop.expirePermit();
         shop.logIn(
                 "b",
                 "{\"read\": {\"queriesByCollection\": {\"orders\": [\"true\"]}}, \"write\": {\"everything\": true}}");
@@ -604,8 +616,19 @@ class RestoredServerTest {
     }
 
     @Test
+    void a_former_users_unreadable_copy_returns_without_its_photo() {
+        Blob photo = shop.photograph("p", 300_000);
+        shop.logIn("b", "{\"read\": {\"queriesByCollection\": {\"orders\": [\"true\"]}}}");
+        assertThat(shop.stores(photo)).isFalse();
+
+        shop.restoreAndConnect();
+        assertThat(Lab.knows(shop.server, "photos", "p")).isTrue();
+    }
+
+    @Test
     void a_copy_waits_for_a_login_that_may_write_it() {
         shop.finishAndEvict("2");
+        shop.expirePermit();
         shop.logIn("b", "{\"read\": {\"everything\": true}}");
         shop.restoreAndConnect();
         assertThat(shop.done("2")).isEqualTo("nothing");
@@ -620,7 +643,7 @@ class RestoredServerTest {
     @Test
     void a_copy_that_no_login_may_write_is_listed_when_its_period_ends() {
         shop.finishAndEvict("2");
-        shop.logIn("b", "{\"read\": {\"everything\": true}}");
+        shop.logIn(shop.presentUser(), "{\"read\": {\"everything\": true}}");
         shop.restoreAndConnect();
         set("evict_keep_delivered_hours", 0);
         shop.lab.run(2 * MINUTE_MS);
@@ -635,6 +658,7 @@ class RestoredServerTest {
         shop.backUp();
         shop.finish("2");
         shop.restore(isNoticed);
+        shop.expirePermit();
         shop.logIn("b", "{\"read\": {\"everything\": true}}");
         shop.connect();
         shop.lab.run(10_000);
@@ -697,6 +721,7 @@ class RestoredServerTest {
         shop.finishAndEvict("evicted by the app");
         shop.finish("evicted by the login");
         shop.restore(true);
+        shop.expirePermit();
         shop.logIn("b", "{\"read\": {\"queriesByCollection\": {\"menu\": [\"true\"]}}}");
         shop.connect();
 

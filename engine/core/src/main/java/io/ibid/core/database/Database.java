@@ -230,6 +230,7 @@ public final class Database {
                 .forEach(sync::addSideChannel);
         this.settings = new ActiveSettings(parameters, sync, presence, chooser, revocations, liveQueries);
         this.smallPeerInfo = new SmallPeerInfo(this, presence, env);
+        redelivery.whenWorkIsFound(smallPeerInfo::recheckSoon);
         settings.apply();
         AbsentPeers absentPeers = new AbsentPeers(this);
         new Housekeeping(this, env.timers(), config, absentPeers).start();
@@ -283,7 +284,8 @@ public final class Database {
                 : new KeepingPolicy(
                         TimeUnit.HOURS.toMillis(values.get(Catalogue.EVICT_KEEP_DELIVERED_HOURS)),
                         values.get(Catalogue.EVICT_KEEP_DELIVERED_BYTES),
-                        writer::hasSpace);
+                        writer::hasSpace,
+                        sync.access().verifier().permits()::rightsOfOwnUser);
     }
 
     public TaskRecovery taskRecovery() {

@@ -142,12 +142,20 @@ public final class SmallPeerInfo {
                 .sum();
         if (refused != refusedDocuments) {
             refusedDocuments = refused;
-            if (recheckBackoff.delayMs() > GATHER_MS) {
-                recheck.cancel();
-                recheckBackoff.reset();
-            }
-            recheck.schedule(GATHER_MS);
+            recheckSoon();
         }
+    }
+
+    /** Called when the undelivered or lost work may have grown. */
+    void recheckSoon() {
+        if (reported == null) {
+            return;
+        }
+        if (recheckBackoff.delayMs() > GATHER_MS) {
+            recheck.cancel();
+            recheckBackoff.reset();
+        }
+        recheck.schedule(GATHER_MS);
     }
 
     private void writeIfWorkChanged() {
@@ -172,7 +180,12 @@ public final class SmallPeerInfo {
 
     /** Thread-safe. */
     private List<UndeliveredGroup> undeliveredWork() {
-        return UndeliveredGroup.of(database.sync().status().undeliveredWork());
+        List<UndeliveredGroup> groups =
+                new ArrayList<>(UndeliveredGroup.of(database.sync().status().undeliveredWork()));
+        try (Published now = database.published()) {
+            groups.addAll(UndeliveredGroup.ofLosses(now));
+        }
+        return groups;
     }
 
     private void write() {

@@ -12,6 +12,7 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.hidden.DeliveredEviction;
 import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.LocalAuthors;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.LostCommits;
@@ -29,7 +30,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -52,6 +52,7 @@ final class LossInquiry {
     private final ChannelLink link;
     private final Supplier<Published> published;
     private final Writer writer;
+    private final Runnable onListed;
 
     private Phase phase = new Idle();
 
@@ -100,10 +101,11 @@ final class LossInquiry {
 
     private record Closed() implements Phase {}
 
-    LossInquiry(ChannelLink link, Supplier<Published> published, Writer writer) {
+    LossInquiry(ChannelLink link, Supplier<Published> published, Writer writer, Runnable onListed) {
         this.link = link;
         this.published = published;
         this.writer = writer;
+        this.onListed = onListed;
     }
 
     /** Starts a pass, or has one follow the running pass, because there may be new documents to ask about. */
@@ -232,6 +234,9 @@ final class LossInquiry {
                         cause.getMessage());
                 close();
             } else if (phase instanceof Recording) {
+                if (!losses.isEmpty()) {
+                    onListed.run();
+                }
                 askNext();
             }
         });
@@ -239,11 +244,17 @@ final class LossInquiry {
 
     private static Change endDoubts(Head head, List<Delivered> page, List<Loss> losses) {
         HiddenCopies evictions = new HiddenCopies(head.newest().image());
-        List<SidePut> puts = new ArrayList<>(head.lossPuts(losses));
-        List<LostRange> ranges = losses.stream()
-                .flatMap(loss -> Stream.ofNullable(evictions.delivered(Objects.requireNonNull(loss.document()))))
-                .map(lost -> new LostRange(LostCommits.Reason.ROLLED_BACK, 0, lost.commit(), lost.key()))
-                .toList();
+        LocalAuthors authors = new LocalAuthors(head.newest().image());
+        List<Loss> named = new ArrayList<>();
+        List<LostRange> ranges = new ArrayList<>();
+        for (Loss loss : losses) {
+            DeliveredEviction lost = evictions.delivered(Objects.requireNonNull(loss.document()));
+            named.add(lost == null ? loss : loss.withUser(authors.ofLost(lost)));
+            if (lost != null) {
+                ranges.add(new LostRange(LostCommits.Reason.ROLLED_BACK, 0, lost.commit(), lost.key()));
+            }
+        }
+        List<SidePut> puts = new ArrayList<>(head.lossPuts(named));
         if (!ranges.isEmpty()) {
             puts.add(LostCommits.addition(head.newest().image().snapshot(), ranges));
         }

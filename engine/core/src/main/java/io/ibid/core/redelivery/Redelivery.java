@@ -50,6 +50,8 @@ public final class Redelivery implements SideChannel {
     /** The loss that each server's failed checks were about. Its next session may no longer show the rollback. */
     private final Map<PeerKey, ServerLoss> unchecked = new TreeMap<>();
 
+    private Runnable onWorkFound = () -> {};
+
     /**
      * @param whenRightsApplied calls back with null once the store has the present rights, or with a failure
      * @param auditBlobs marks the blobs as undelivered that a server's store may lack
@@ -69,6 +71,11 @@ public final class Redelivery implements SideChannel {
         this.delivery = delivery;
         this.whenRightsApplied = whenRightsApplied;
         this.auditBlobs = auditBlobs;
+    }
+
+    /** Sets the listener that runs when copies have become undelivered again, or losses were listed. */
+    public void whenWorkIsFound(Runnable listener) {
+        onWorkFound = listener;
     }
 
     @Override
@@ -127,7 +134,7 @@ public final class Redelivery implements SideChannel {
 
         ServerLink(ChannelLink link) {
             this.link = link;
-            this.inquiry = new LossInquiry(link, published, writer);
+            this.inquiry = new LossInquiry(link, published, writer, () -> onWorkFound.run());
         }
 
         /** A copy that is in doubt may have waited for the right to send it. */
@@ -169,6 +176,9 @@ public final class Redelivery implements SideChannel {
                             link.peerKey(),
                             decision.suspected(),
                             decision.redelivered());
+                }
+                if (decision.redelivered() > 0) {
+                    onWorkFound.run();
                 }
                 inquiry.wake();
             });

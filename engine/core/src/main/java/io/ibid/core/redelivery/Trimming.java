@@ -16,6 +16,7 @@ import io.ibid.core.store.hidden.DeliveredEviction;
 import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.hidden.HiddenCopies.Size;
 import io.ibid.core.store.hidden.KeepingPolicy;
+import io.ibid.core.store.hidden.LocalAuthors;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
@@ -118,7 +119,10 @@ public final class Trimming {
         }
     }
 
-    /** Drops and erases the copies that the present login may not read. Calls back with null, or with the failure. */
+    /**
+     * Drops and erases the copies that the present login may not read. A former user's copy loses only its attachments while
+     * that user's permit is valid. Calls back with null, or with the failure.
+     */
     public void dropForbidden(Consumer<@Nullable Throwable> done) {
         if (totals().documents() == 0) {
             done.accept(null);
@@ -212,6 +216,7 @@ public final class Trimming {
             List<DeliveredEviction> stored = new ArrayList<>();
             Set<DocumentKey> continued = new TreeSet<>();
             Permissions login;
+            LocalAuthors authors;
             try (Published now = published.get()) {
                 Image image = now.image();
                 now.retained().forEachDelivered(stored::add);
@@ -224,6 +229,7 @@ public final class Trimming {
                     }
                 }
                 login = LoginTable.presentPermissions(image);
+                authors = new LocalAuthors(image);
             }
             stored.sort(Comparator.comparingLong(DeliveredEviction::evictedAtMs));
             KeepingPolicy limits = policy.get();
@@ -237,7 +243,14 @@ public final class Trimming {
                 DocumentKey key = entry.key();
                 boolean mayRead = login.mayRead(key.collection(), key.id());
                 boolean isOver = limits.periodMs() == 0 || nowMs - entry.evictedAtMs() >= limits.periodMs();
-                if (reason == Reason.FULL_DISK || (reason == Reason.LOGIN && !mayRead)) {
+                String author = entry.author();
+                if (reason == Reason.FULL_DISK) {
+                    after.add(entry.withoutCopy());
+                } else if (!mayRead && author != null && !authors.isPresent(author)) {
+                    boolean isSignable = !isOver && entry.isAtServer() && limits.isSignable(author, key);
+                    after.add(isSignable ? entry.withoutBlobs() : entry.withoutCopy());
+                    mustErase |= entry.hasCopy() && !isSignable;
+                } else if (reason == Reason.LOGIN && !mayRead) {
                     after.add(entry.withoutCopy());
                 } else if (isOver || !mayRead) {
                     after.add(continued.contains(key) ? entry.withoutBlobs() : entry.withoutCopy());
@@ -256,7 +269,7 @@ public final class Trimming {
                 }
             }
             // An entry without a copy counts too: a crash may have come between dropping the copy and erasing it.
-            mustErase = reason == Reason.LOGIN
+            mustErase |= reason == Reason.LOGIN
                     && stored.stream()
                             .map(DeliveredEviction::key)
                             .anyMatch(key -> !login.mayRead(key.collection(), key.id()));

@@ -1,5 +1,6 @@
 package io.ibid.core.relay;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.auth.WritePermit;
 import io.ibid.core.env.Logs;
@@ -150,6 +151,14 @@ public final class KnownPermits {
     /** Returns the permits of this device's present and former users. Loop only. */
     Iterable<KnownPermit> ofOwnDevice() {
         return own;
+    }
+
+    /** Returns the rights of the valid permits that a user has for this device. */
+    public List<Permissions> rightsOfOwnUser(String userId) {
+        return bySigner.getOrDefault(VersionSignature.signerIdOf(self, userId), List.of()).stream()
+                .filter(KnownPermit::isValid)
+                .map(known -> known.permit.login().permissions())
+                .toList();
     }
 
     /** Returns the signer's permits from these authorities, valid or not. */

@@ -8,6 +8,7 @@ import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.LocalAuthors;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
@@ -168,6 +169,11 @@ public record RelayPolicy(
         }
         List<SignedVersion> all = SignedVersion.of(snapshot.image(), record);
         boolean sendsStored = hasOwnChange(snapshot, record, all) && !isWrittenOnlyThroughServer(key);
+        VersionSigner author = sendsStored ? formerAuthorOf(snapshot, record) : null;
+        if (author != null) {
+            return new Offer(
+                    List.of(new SignedVersion(author.sign(snapshot, record, order), null)), false, null, false);
+        }
         if (isUnreadableByCredential(key)) {
             return new Offer(List.of(), sendsStored, null, false);
         }
@@ -175,6 +181,13 @@ public record RelayPolicy(
         Offer carried = offerSigned(
                 record, former == null ? all : List.of(new SignedVersion(former.sign(snapshot, record, order), null)));
         return new Offer(carried.signed, sendsStored && former == null, null, carried.hasLapsed);
+    }
+
+    /** Returns the signer of a former user whose stored version a server had acknowledged, and may have lost; else null. */
+    private @Nullable VersionSigner formerAuthorOf(Published snapshot, Record record) {
+        boolean isUnchanged = remoteIsServer && record.commit() <= LoginTable.presentSince(snapshot.image());
+        String author = isUnchanged ? new LocalAuthors(snapshot.image()).ofStored(record) : null;
+        return author == null ? null : formerSigner(record.key(), author);
     }
 
     /** Returns the signer of a former user who has received the stored version from a neighbour, and so unsigned; else null. */

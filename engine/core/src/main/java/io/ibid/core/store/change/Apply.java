@@ -267,8 +267,8 @@ public final class Apply {
                 recordVersion(collection, evict);
             }
             case Change.Release release -> release(collection, release);
-            case Change.Redeliver(DocumentKey key) -> {
-                retained.redeliver(key, HybridClock.milliseconds(change.hlc()));
+            case Change.Redeliver(DocumentKey key, int user) -> {
+                retained.redeliver(key, user, HybridClock.milliseconds(change.hlc()));
                 evicts = true;
             }
             case Change.Write write -> {
@@ -304,7 +304,7 @@ public final class Apply {
             evicts = true;
         }
         if (release.keep() != null) {
-            retained.keep(key, copies.stream().map(HiddenCopies.Copy::record).toList(), release.keep());
+            retained.keepReleased(key, copies, release.keep());
         }
         Record record = base.record(key);
         if (record == null) {

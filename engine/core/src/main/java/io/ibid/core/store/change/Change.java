@@ -303,6 +303,6 @@ public sealed interface Change extends Proposal {
         }
     }
 
-    /** Makes the copy of a delivered eviction a retained copy of the present user. */
-    record Redeliver(DocumentKey key) implements DocumentChange {}
+    /** Makes the copy of a delivered eviction a retained copy of the user with this number. */
+    record Redeliver(DocumentKey key, int user) implements DocumentChange {}
 }

@@ -283,7 +283,10 @@ public final class LoginDecision {
         });
     }
 
-    /** Returns the number of a returning user, or else a free number. Removes the other users who have no copy left. */
+    /**
+     * Returns the number of a returning user, or else a free number. Removes the other users who have no copy left, and no
+     * valid permit under which a restored server could get their work again.
+     */
     private int chooseNumber(Image image, User former, List<SidePut> puts) {
         HiddenCopies retained = new HiddenCopies(image);
         SortedSet<Integer> taken = new TreeSet<>(List.of(former.number()));
@@ -295,7 +298,8 @@ public final class LoginDecision {
             }
             if (user.id().equals(userId)) {
                 number = user.number();
-            } else if (retained.hasCopies(user.number())) {
+            } else if (retained.hasCopies(user.number())
+                    || !delivery.keeping().permits().of(user.id()).isEmpty()) {
                 taken.add(user.number());
             } else {
                 puts.add(user.removal());

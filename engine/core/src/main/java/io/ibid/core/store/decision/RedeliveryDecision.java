@@ -6,6 +6,9 @@ import io.ibid.core.store.hidden.DeliveredEviction;
 import io.ibid.core.store.hidden.DeliveryDoubt;
 import io.ibid.core.store.hidden.DeliveryStatus;
 import io.ibid.core.store.hidden.HiddenCopies;
+import io.ibid.core.store.hidden.LocalAuthors;
+import io.ibid.core.store.hidden.Suspension;
+import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.UndeliveredBlobTable;
@@ -14,10 +17,12 @@ import io.ibid.core.store.record.HiddenKeys;
 import io.ibid.core.store.record.StoreId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Turns the delivered {@link HiddenCopies} that a server may have lost into retained copies, which sync
- * delivers again. The others stay in doubt: those without a copy, and those that the present login may not send. A
+ * delivers again. The others stay in doubt: those without a copy, and those that neither the present login nor their author may send. A
  * server whose store id has changed may have lost all of them. One commit records the copies and the doubts, so a crash
  * cannot separate them. A document that is stored again counts too, since it may be evicted before it is sent.
  * Used once; read its results after it is decided.
@@ -59,7 +64,7 @@ public final class RedeliveryDecision implements Decision {
     @Override
     public Change decide(Head head) {
         HiddenCopies evictions = new HiddenCopies(head.image());
-        Permissions permissions = LoginTable.presentPermissions(head.image());
+        Senders senders = new Senders(head.image(), evictions);
         StoreId known = evictions.storeOf(server);
         boolean isNewStore = !store.equals(known);
         ServerLoss loss = isNewStore ? new ServerLoss.LostAll() : shown;
@@ -74,7 +79,7 @@ public final class RedeliveryDecision implements Decision {
         }
         if (isIntact) {
             evictions.forEachInDoubt(null, entry -> {
-                if (evictions.doubt(entry.key()) == DeliveryDoubt.COPY_AND_VERSION && redeliver(entry, permissions)) {
+                if (evictions.doubt(entry.key()) == DeliveryDoubt.COPY_AND_VERSION && senders.redeliver(entry)) {
                     askAboutRest(evictions, entry);
                 }
                 return true;
@@ -83,7 +88,7 @@ public final class RedeliveryDecision implements Decision {
             evictions.forEachDelivered(entry -> {
                 if (loss.includes(entry)) {
                     suspected += entry.isAtServer() ? 1 : 0;
-                    if (redeliver(entry, permissions)) {
+                    if (senders.redeliver(entry)) {
                         askAboutRest(evictions, entry);
                     } else {
                         puts.add(evictions.putDoubt(entry.key(), DeliveryDoubt.COPY_AND_VERSION));
@@ -111,12 +116,44 @@ public final class RedeliveryDecision implements Decision {
         }
     }
 
-    private boolean redeliver(DeliveredEviction entry, Permissions permissions) {
-        DocumentKey key = entry.key();
-        return entry.hasCopy()
-                && delivery.endsAtServer(key.collection())
-                && permissions.mayRead(key.collection(), key.id())
-                && permissions.mayWrite(key.collection(), key.id())
-                && redelivered.add(new Change.Redeliver(key));
+    /** Chooses the user who retains a copy: the present one if that login may send it, and otherwise its author. */
+    private final class Senders {
+        private final Image image;
+        private final HiddenCopies copies;
+        private final Permissions present;
+        private final LocalAuthors authors;
+        private final Map<Integer, Permissions> formerRights = new TreeMap<>();
+
+        Senders(Image image, HiddenCopies copies) {
+            this.image = image;
+            this.copies = copies;
+            this.present = LoginTable.presentPermissions(image);
+            this.authors = new LocalAuthors(image);
+        }
+
+        /** Returns whether the entry has a copy that somebody may send. */
+        boolean redeliver(DeliveredEviction entry) {
+            DocumentKey key = entry.key();
+            if (!entry.hasCopy() || !delivery.endsAtServer(key.collection())) {
+                return false;
+            }
+            if (present.mayRead(key.collection(), key.id()) && present.mayWrite(key.collection(), key.id())) {
+                return redelivered.add(new Change.Redeliver(key, copies.presentUser()));
+            }
+            LoginTable.User author = entry.isAtServer() ? authors.formerUser(entry.author()) : null;
+            if (author == null || !rightsOf(author).mayWrite(key.collection(), key.id())) {
+                return false;
+            }
+            // Like all work of a user who has left, the copy is suspended.
+            if (copies.suspension(author.number(), key) == null) {
+                puts.add(new Suspension(Math.max(0, entry.commit() - 1), entry.commit(), false)
+                        .put(image, author.number(), key));
+            }
+            return redelivered.add(new Change.Redeliver(key, author.number()));
+        }
+
+        private Permissions rightsOf(LoginTable.User user) {
+            return formerRights.computeIfAbsent(user.number(), first -> LoginTable.permissionsOf(image, user));
+        }
     }
 }

@@ -5,9 +5,11 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.hidden.Custody;
+import io.ibid.core.store.hidden.DeliveredEviction;
 import io.ibid.core.store.hidden.DeliveryStatus;
 import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.hidden.Keeper;
+import io.ibid.core.store.hidden.LocalAuthors;
 import io.ibid.core.store.hidden.Suspension;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
@@ -238,12 +240,17 @@ final class Retainer {
                                         && evicted.keep().hasCopy()
                                 ? pending.base
                                 : null,
-                        delivered != null && (mayRead || delivered.commit() > LoginTable.presentSince(image))
-                                ? delivered
-                                : null)
+                        delivered != null && (mayRead || isOfPresentUser(delivered)) ? delivered : null)
                 .filter(copy -> copy != null && Keeper.isContinued(pending.stub(), copy))
                 .findFirst()
                 .orElse(null);
+    }
+
+    private boolean isOfPresentUser(Record deliveredCopy) {
+        DeliveredEviction entry = stored.delivered(deliveredCopy.key());
+        String author = entry == null ? null : entry.author();
+        return deliveredCopy.commit() > LoginTable.presentSince(image)
+                && (author == null || new LocalAuthors(image).isPresent(author));
     }
 
     /** Returns the side put that suspends the present user's copy, whose changes end at this commit. */

@@ -20,9 +20,16 @@ import org.jspecify.annotations.Nullable;
  * @param uncopied the delivered version that the copy does not cover, which can be reported as lost but not sent again;
  *     empty for none
  * @param copy {@link Copy#NONE} for none
+ * @param author the user of this device who has written last; null if that is unknown
  */
 public record DeliveredEviction(
-        DocumentKey key, long evictedAtMs, long commit, boolean isAtServer, VersionVector uncopied, Copy copy) {
+        DocumentKey key,
+        long evictedAtMs,
+        long commit,
+        boolean isAtServer,
+        VersionVector uncopied,
+        Copy copy,
+        @Nullable String author) {
 
     /** @param blobs the attachments that are kept with the copy */
     public record Copy(VersionVector version, long documentBytes, List<AttachmentId> blobs, long blobBytes) {
@@ -52,7 +59,7 @@ public record DeliveredEviction(
     }
 
     public DeliveredEviction with(Copy other) {
-        return new DeliveredEviction(key, evictedAtMs, commit, isAtServer, uncopied, other);
+        return new DeliveredEviction(key, evictedAtMs, commit, isAtServer, uncopied, other, author);
     }
 
     public DeliveredEviction withoutBlobs() {
@@ -62,7 +69,7 @@ public record DeliveredEviction(
     /** Drops the copy, but keeps its version. */
     public DeliveredEviction withoutCopy() {
         return new DeliveredEviction(
-                key, evictedAtMs, commit, isAtServer, isAtServer ? version() : uncopied, Copy.NONE);
+                key, evictedAtMs, commit, isAtServer, isAtServer ? version() : uncopied, Copy.NONE, author);
     }
 
     byte[] encode() {
@@ -71,7 +78,8 @@ public record DeliveredEviction(
         copy.version.write(out);
         out.varint(copy.documentBytes).varint(copy.blobBytes).varint(copy.blobs.size());
         copy.blobs.forEach(id -> out.bytes(id.bytes()));
-        return (isAtServer ? out : out.u8(0)).toByteArray();
+        out.u8(isAtServer ? 1 : 0);
+        return (author == null ? out : out.text(author)).toByteArray();
     }
 
     static DeliveredEviction read(DocumentKey key, ByteReader in) {
@@ -91,6 +99,7 @@ public record DeliveredEviction(
                 commit,
                 in.remaining() == 0 || in.varint(1) == 1,
                 uncopied,
-                new Copy(copied, documentBytes, blobs, blobBytes));
+                new Copy(copied, documentBytes, blobs, blobBytes),
+                in.remaining() == 0 ? null : in.text());
     }
 }

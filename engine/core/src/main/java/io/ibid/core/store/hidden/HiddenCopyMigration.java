@@ -104,7 +104,7 @@ public final class HiddenCopyMigration {
         if (copies.copies(document).isEmpty() && (known == null || !known.hasCopy())) {
             long writtenMs = HybridClock.milliseconds(eviction.stub().ownHlc());
             DeliveredEviction unconfirmed = new DeliveredEviction(
-                    document, writtenMs, 0, false, VersionVector.EMPTY, DeliveredEviction.Copy.NONE);
+                    document, writtenMs, 0, false, VersionVector.EMPTY, DeliveredEviction.Copy.NONE, null);
             ByteReader rest = new ByteReader(value, withoutCopy.length, value.length);
             store(known == null ? unconfirmed : known, Corruption.read(key, () -> DeltaCodec.decode(rest.blob())));
         }
@@ -132,7 +132,8 @@ public final class HiddenCopyMigration {
                         entry.commit(),
                         entry.isAtServer(),
                         HiddenCopyWriter.beyond(events, kept.version()),
-                        kept));
+                        kept,
+                        entry.author()));
     }
 
     /** Returns null if the store has lost the name of an actor. Only a commit may add one, since replicas share them. */

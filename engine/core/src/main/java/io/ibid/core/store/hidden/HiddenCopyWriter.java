@@ -13,6 +13,7 @@ import io.ibid.core.store.hidden.HiddenCopies.Size;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.FormerIdentities;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.SignedVersion;
@@ -53,6 +54,9 @@ public final class HiddenCopyWriter {
 
     /** The blobs that the app gives up, by document. No delivered copy keeps them. */
     private final SortedMap<DocumentKey, List<AttachmentId>> givenUp = new TreeMap<>();
+
+    /** Read on first use. */
+    private @Nullable LocalAuthors authors;
 
     /** @param encoder encodes a document whose new events have the commit {@link Arrivals#PENDING} */
     public HiddenCopyWriter(Image base, Batch batch, long commit, Function<Document, Encoded> encoder) {
@@ -235,14 +239,26 @@ public final class HiddenCopyWriter {
 
     /** Records an evicted version. If its delivery is in doubt, sync may not have sent it yet. */
     public void keepEvicted(Record record, KeptEviction keep) {
-        keep(record.key(), List.of(record), keep);
+        keep(record.key(), List.of(record), keep, authors().ofStored(record));
         if (keep.hasCopy() && before.doubt(record.key()) == DeliveryDoubt.VERSION) {
             before.putDoubt(record.key(), DeliveryDoubt.COPY_AND_VERSION).writeTo(batch, commit);
         }
     }
 
+    /** Records copies that a remote peer has confirmed. */
+    public void keepReleased(DocumentKey key, List<Copy> copies, KeptEviction keep) {
+        keep(key, copies.stream().map(Copy::record).toList(), keep, authors().ofCopies(copies));
+    }
+
+    private LocalAuthors authors() {
+        if (authors == null) {
+            authors = new LocalAuthors(base);
+        }
+        return authors;
+    }
+
     /** Records versions of a document as delivered, merged with the record of an earlier eviction. */
-    public void keep(DocumentKey key, List<Record> versions, KeptEviction keep) {
+    private void keep(DocumentKey key, List<Record> versions, KeptEviction keep, @Nullable String author) {
         DeliveredEviction earlier = before.delivered(key);
         boolean isPartial = keep.extent() == KeptEviction.Extent.EARLIER_EVENTS;
         VersionVector events = versions.stream()
@@ -257,7 +273,11 @@ public final class HiddenCopyWriter {
         }
         DeliveredEviction.Copy copy = DeliveredEviction.Copy.NONE;
         if (keep.hasCopy()) {
-            copy = writeCopy(key, versions, earlier, keep.extent() == KeptEviction.Extent.DOCUMENT_AND_BLOBS);
+            copy = writeCopy(
+                    key,
+                    versions,
+                    mayJoin(earlier, author) ? earlier : null,
+                    keep.extent() == KeptEviction.Extent.DOCUMENT_AND_BLOBS);
         } else if (isPartial && earlier != null) {
             copy = describe(key, earlier.copy(), earlier.copy().blobs());
         }
@@ -271,7 +291,17 @@ public final class HiddenCopyWriter {
                         Math.max(keep.commit(), earlier == null ? 0 : earlier.commit()),
                         keep.isAtServer() || (earlier != null && earlier.isAtServer()),
                         beyond(events, copy.version()),
-                        copy));
+                        copy,
+                        earlier != null && (author == null || isPartial) ? earlier.author() : author));
+    }
+
+    /** The present user's next write may continue from the new copy, and must not show a former user's values that way. */
+    private boolean mayJoin(@Nullable DeliveredEviction earlier, @Nullable String author) {
+        return earlier == null
+                || authors().formerUser(earlier.author()) == null
+                || !authors().isPresent(author)
+                || LoginTable.presentPermissions(base)
+                        .mayRead(earlier.key().collection(), earlier.key().id());
     }
 
     /** A document records the commits only of the events that still have an effect. */
@@ -339,10 +369,10 @@ public final class HiddenCopyWriter {
         }
     }
 
-    /** Moves a delivered copy to the present user, whose retained copy it joins. One that no server has had is carried. */
-    public void redeliver(DocumentKey key, long wallMs) {
+    /** Moves a delivered copy to a user, whose retained copy it joins. One that no server has had is carried. */
+    public void redeliver(DocumentKey key, int user, long wallMs) {
         DeliveredEviction entry = Objects.requireNonNull(before.delivered(key));
-        Record undelivered = entry.isAtServer() ? before.get(key) : before.carried(key);
+        Record undelivered = entry.isAtServer() ? before.get(user, key) : before.carried(key);
         Document document = undelivered == null ? new Document() : undelivered.document();
         document.merge(deliveredCopy(key).document().extract(Known.NOTHING), Arrivals.PENDING);
 
@@ -356,7 +386,7 @@ public final class HiddenCopyWriter {
         }
         delivered.replace(key, entry, entry.with(DeliveredEviction.Copy.NONE));
         if (entry.isAtServer()) {
-            retain(key, encoder.apply(document));
+            retain(user, key, encoder.apply(document), stored -> new byte[0]);
         } else {
             carry(key, encoder.apply(document), wallMs);
         }

@@ -17,6 +17,7 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,9 @@ public final class Keeper {
 
     /** Derived on first use. */
     private @Nullable Predicate<Actor> ownActors;
+
+    /** Read on first use. */
+    private @Nullable LocalAuthors authors;
 
     private long documents;
     private long copyBytes;
@@ -100,7 +104,8 @@ public final class Keeper {
         long written = delivery.answersForAllAuthors()
                 ? record.commit()
                 : ChangeValue.of(image, record).lastOwnCommit(record);
-        return keep(key, Math.min(written, delivery.settledUpTo(key)), record.sizeBytes());
+        return keep(
+                key, Math.min(written, delivery.settledUpTo(key)), record.sizeBytes(), users -> users.ofStored(record));
     }
 
     private boolean wasDeliveredFromHere(Record record) {
@@ -138,7 +143,7 @@ public final class Keeper {
             return rightsHistory().covers(key) ? keepVersion(image.head().commit()) : null;
         }
         // The acknowledgement of a suspended copy comes later than its commit.
-        return keep(key, image.head().commit(), bytes);
+        return keep(key, image.head().commit(), bytes, users -> users.ofCopies(copies));
     }
 
     /** Such a copy would take the space of this device's own, and its author keeps one anyway. */
@@ -173,20 +178,33 @@ public final class Keeper {
     }
 
     private boolean mayKeepCopy(DocumentKey key, long bytes) {
-        KeepingPolicy policy = delivery.keeping();
         if (permissions == null) {
             permissions = LoginTable.presentPermissions(image);
         }
-        return policy.periodMs() > 0
-                && copyBytes + bytes <= policy.bytesMax()
-                && permissions.mayRead(key.collection(), key.id());
+        return isWithinPolicy(bytes) && permissions.mayRead(key.collection(), key.id());
     }
 
-    private @Nullable KeptEviction keep(DocumentKey key, long commit, long bytes) {
-        if (!mayKeepCopy(key, bytes)) {
+    private boolean isWithinPolicy(long bytes) {
+        KeepingPolicy policy = delivery.keeping();
+        return policy.periodMs() > 0 && copyBytes + bytes <= policy.bytesMax();
+    }
+
+    private @Nullable KeptEviction keep(
+            DocumentKey key, long commit, long bytes, Function<LocalAuthors, @Nullable String> author) {
+        boolean isForLogin = mayKeepCopy(key, bytes);
+        if (!isForLogin && !(isWithinPolicy(bytes) && isSignableForFormerUser(key, author))) {
             return keepVersion(commit);
         }
-        return tryReserve(bytes) ? new KeptEviction(wallMs, commit, true, Extent.DOCUMENT_AND_BLOBS) : null;
+        Extent extent = isForLogin ? Extent.DOCUMENT_AND_BLOBS : Extent.DOCUMENT;
+        return tryReserve(bytes) ? new KeptEviction(wallMs, commit, true, extent) : null;
+    }
+
+    private boolean isSignableForFormerUser(DocumentKey key, Function<LocalAuthors, @Nullable String> author) {
+        if (authors == null) {
+            authors = new LocalAuthors(image);
+        }
+        LoginTable.User former = authors.formerUser(author.apply(authors));
+        return former != null && delivery.keeping().isSignable(former.id(), key);
     }
 
     private @Nullable KeptEviction keepVersion(long commit) {

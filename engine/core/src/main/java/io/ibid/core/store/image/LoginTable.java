@@ -233,7 +233,7 @@ public final class LoginTable {
                 : rules;
     }
 
-    /** Returns the present user, and the former ones who had retained copies at the last change of user. */
+    /** Returns the present user, and the former ones who had retained copies or valid permits at the last change of user. */
     public static List<User> users(Image image) {
         List<User> users = new ArrayList<>();
         LocalStateTable.list(image.snapshot(), USERS).forEach((name, stored) -> {

@@ -1,7 +1,5 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.sync.subscription.QueryKey;
-import java.util.SortedSet;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.Image;
@@ -9,6 +7,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.progress.EvictionPosition;
+import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayDeque;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 

@@ -366,7 +366,8 @@ public final class Receiver {
                 resumption.onEviction();
                 reportEvicted(evicted, commit.id());
                 evicted.stream()
-                        .filter(key -> !queries.on(key.collection()).isEmpty() && context.access().mayReceive(key))
+                        .filter(key -> !queries.on(key.collection()).isEmpty()
+                                && context.access().mayReceive(key))
                         .forEach(evictions::await);
             } else if (context.access().login().sets() != null) {
                 tokens.noteEviction(commit.id()); // a parked query may have selected the lost documents

@@ -4,7 +4,9 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.OwnChanges;
+import io.ibid.core.store.hidden.LocalAuthors;
 import io.ibid.core.store.image.ChangeValue;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -223,14 +225,24 @@ final class OutgoingSetAside {
                 "The server " + remote.peerKey() + " lacks a change that an earlier user has made on this device, and"
                         + " the present login may not write the document. A login that may write it sends it again.");
         log.warn("{} See system:losses", loss.detail());
-        List<Loss> losses = documents.stream().map(loss::withDocument).toList();
-        host.writer().submit(head -> head.addLosses(losses), decided -> {
+        host.writer().submit(head -> head.addLosses(underAuthors(loss, documents, head.newest())), decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {
                 log.warn("Listing the losses failed, and is retried in the next session: {}", cause.getMessage());
             } else {
                 session.event(() -> clearLost(documents));
             }
         });
+    }
+
+    private static List<Loss> underAuthors(Loss loss, List<DocumentKey> documents, Published now) {
+        LocalAuthors authors = new LocalAuthors(now.image());
+        List<Loss> losses = new ArrayList<>();
+        for (DocumentKey key : documents) {
+            Record record = now.record(key);
+            String author = record == null ? null : authors.ofStored(record);
+            losses.add(loss.withDocument(key).withUser(author == null ? LoginTable.UNKNOWN_USER : author));
+        }
+        return losses;
     }
 
     private void clearLost(List<DocumentKey> documents) {

@@ -100,14 +100,19 @@ final class PastCompletions {
                 boolean isOfServer = servers.stream().anyMatch(server -> sender.equals(server.storeId()));
                 tokens.add(new SenderToken(isOfServer, ResumeToken.decode(stored)));
             } catch (MalformedException unreadable) {
-                // The token proves nothing. The next session with this sender reports it, and starts from the beginning.
+                // The token proves nothing. The next session with this sender reports it, and starts from the
+                // beginning.
             }
         }
 
         boolean wasComplete(SubscriptionStatus subscription) {
             QueryKey key = QueryKey.of(subscription.query());
             CaughtUpStatus said = last;
-            long commit = said != null && (rulesSince == 0 || said.commit > rulesSince) && said.statuses.isCompleteAtAllSources(key) ? said.commit : -1;
+            long commit = said != null
+                            && (rulesSince == 0 || said.commit > rulesSince)
+                            && said.statuses.isCompleteAtAllSources(key)
+                    ? said.commit
+                    : -1;
             boolean needsServer = awaitsServer(subscription);
             for (SenderToken each : tokens) {
                 if ((each.isOfServer || !needsServer) && each.token.complete().contains(key)) {
@@ -120,9 +125,11 @@ final class PastCompletions {
         /** An empty neighbour may have completed the query while the server is still being dialled, or sends its backfill. */
         private boolean awaitsServer(SubscriptionStatus subscription) {
             return (subscription.awaitsDial()
-                            && host.deliveries().endsAtServer(subscription.query().collection()))
+                            && host.deliveries()
+                                    .endsAtServer(subscription.query().collection()))
                     || subscription.sources().stream()
-                            .anyMatch(source -> servers.stream().anyMatch(server -> server.key().equals(source.key())));
+                            .anyMatch(source -> servers.stream()
+                                    .anyMatch(server -> server.key().equals(source.key())));
         }
 
         /** Omits the documents that the login may not read, which no subscription brings back. */

@@ -40,7 +40,10 @@ record SubscriptionStatus(
     }
 
     boolean isComplete() {
-        return !sources.isEmpty() && !isPartial && !awaitsDial && sources.stream().allMatch(Source::isComplete);
+        return !sources.isEmpty()
+                && !isPartial
+                && !awaitsDial
+                && sources.stream().allMatch(Source::isComplete);
     }
 
     Value.Struct row(boolean wasComplete) {

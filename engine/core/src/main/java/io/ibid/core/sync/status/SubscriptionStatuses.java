@@ -27,7 +27,7 @@ record SubscriptionStatuses(
         List<Registered> registered,
         SortedMap<PeerKey, CompletedPosition> sources,
         SortedSet<QueryKey> partial,
-boolean awaitsDial,
+        boolean awaitsDial,
         SortedMap<QueryKey, ArrivedShare> backfills) {
 
     /** Loop only. */
@@ -45,7 +45,7 @@ boolean awaitsDial,
                 registered,
                 sources,
                 host.progressiveSync().queries(),
-awaitsDial,
+                awaitsDial,
                 host.backfillCounts().furthest());
     }
 
@@ -59,11 +59,14 @@ awaitsDial,
 
     /** Returns whether there are sources, none is still to come, and each has completed some query. */
     boolean areSourcesCaughtUp() {
-        return !sources.isEmpty() && !awaitsDial && sources.values().stream().noneMatch(each -> each.queries().isEmpty());
+        return !sources.isEmpty()
+                && !awaitsDial
+                && sources.values().stream().noneMatch(each -> each.queries().isEmpty());
     }
 
     boolean isCompleteAtAllSources(QueryKey query) {
-        return !partial.contains(query) && sources.values().stream().allMatch(each -> each.queries().contains(query));
+        return !partial.contains(query)
+                && sources.values().stream().allMatch(each -> each.queries().contains(query));
     }
 
     private SubscriptionStatus statusOf(Registered subscription) {
@@ -77,7 +80,7 @@ awaitsDial,
                 subscription.priority(),
                 links,
                 partial.contains(query),
-awaitsDial,
+                awaitsDial,
                 arrived.documents(),
                 arrived.fraction());
     }

@@ -6,16 +6,12 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.plan.StatementOptions;
-import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
-import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.Priority;
-import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.subscription.Subscriptions;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
-import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +56,8 @@ final class SubscriptionsCollection implements SystemCollection {
 
     @Override
     public Object stamp(Published now) {
-        return List.of(status.subscriptions(), subscriptions.admissions(), List.copyOf(deleted), completions.stamp(now));
+        return List.of(
+                status.subscriptions(), subscriptions.admissions(), List.copyOf(deleted), completions.stamp(now));
     }
 
     @Override

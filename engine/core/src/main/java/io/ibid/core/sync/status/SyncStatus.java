@@ -155,7 +155,8 @@ public final class SyncStatus {
 
         host.peers().takeStaleStatus().forEach(this::refreshEntry);
         List<AddressStatus> addresses = connections.addresses();
-        SubscriptionStatuses statuses = SubscriptionStatuses.of(open, addresses.stream().anyMatch(this::isPending), host);
+        SubscriptionStatuses statuses =
+                SubscriptionStatuses.of(open, addresses.stream().anyMatch(this::isPending), host);
         completions.onRefreshed(statuses);
         snapshot = new Snapshot(
                 List.copyOf(entries.values()),

@@ -1,6 +1,11 @@
 package io.ibid.core.sync.status;
 
 import io.ibid.core.store.Undelivered;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.image.LossTable;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +30,28 @@ public record UndeliveredGroup(String reason, @Nullable String userId, boolean i
                 groups.merge(
                         each.reason() + " " + each.isCarried() + " " + each.userId(),
                         new UndeliveredGroup(each.reason(), each.userId(), each.isCarried(), 1, each.writtenAtMs()),
+                        UndeliveredGroup::plus);
+            }
+        }
+        return List.copyOf(groups.values());
+    }
+
+    /** Returns the groups of the work that a restored server has lost, and cannot list under its author itself. */
+    public static List<UndeliveredGroup> ofLosses(Published now) {
+        Map<String, UndeliveredGroup> groups = new TreeMap<>();
+        LoginTable.User present = LoginTable.present(now.image());
+        for (Value.Struct row : LossTable.rows(now.image().snapshot())) {
+            if (present != null
+                    && row.get("reason").equals(Value.of(Loss.SERVER_ROLLBACK))
+                    && row.get("user_id") instanceof Value.Text(String user)
+                    && row.get("collection") instanceof Value.Text(String collection)
+                    && row.get("time") instanceof Value.Int(long listedMs)
+                    && !(user.equals(present.id())
+                            && LoginTable.permissionsOf(now.image(), present)
+                                    .mayWrite(collection, DocumentId.of(row.get("document_id"))))) {
+                groups.merge(
+                        user,
+                        new UndeliveredGroup(Loss.SERVER_ROLLBACK, user, false, 1, listedMs),
                         UndeliveredGroup::plus);
             }
         }

@@ -1,0 +1,149 @@
+package io.ibid.simulation;
+
+import static io.ibid.simulation.CrewLab.ORDERS;
+import static io.ibid.simulation.CrewLab.database;
+import static io.ibid.simulation.CrewLab.total;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.ibid.core.store.Undelivered;
+import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.VersionSignature;
+import io.ibid.core.sync.status.UndeliveredGroup;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.Disk;
+import io.ibid.simulation.machine.SimulatedAuthority;
+import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A restored server has lost an order that Bob has delivered, and another user has his tablet by now. */
+class SharedTabletRestoreTest {
+    private static final String ORDER = "bob/1";
+    private static final String STRANGER = "dan";
+    private static final long DAY_MS = 86_400_000;
+    private static final long SHORT_LOGIN_MS = 20_000;
+
+    private final CrewLab crew = new CrewLab(new Lab());
+    private final Lab lab = crew.lab;
+    private final SimulatedPeer server = crew.server;
+    private final Disk backup = server.disk().copy(1);
+
+    private SimulatedPeer deliver(long loginMs, boolean evicts) {
+        SimulatedPeer tablet = crew.tablet(crew.grant("bob", CrewLab.rightsOf("bob"), loginMs), server);
+        crew.sell(tablet, ORDER, 300);
+        assertThat(total(server, ORDER)).isEqualTo("300");
+        if (evicts) {
+            lab.unsubscribe(tablet, CrewLab.QUERIES[0]);
+            lab.write(tablet, t -> Lab.evict(t, ORDERS, ORDER));
+            lab.run(500);
+        }
+        crew.disconnect(tablet, server);
+        return tablet;
+    }
+
+    /** The stranger may neither read nor write any order, and a colleague may read Bob's. */
+    private void logIn(SimulatedPeer tablet, String user) {
+        tablet.logIn(
+                user.equals(STRANGER)
+                        ? crew.grant(user, SimulatedAuthority.permit("notes", "true", "true"), DAY_MS)
+                        : crew.grant(user));
+        lab.run(500);
+    }
+
+    private void restoreAndConnect(SimulatedPeer tablet, boolean isNoticed) {
+        server.die(false);
+        server.restore(backup.copy(2), isNoticed);
+        lab.start(server, List.of());
+        crew.connect(tablet, server);
+        lab.run(5_000);
+    }
+
+    private static boolean keepsCopy(SimulatedPeer tablet) {
+        try (Published now = database(tablet).published()) {
+            return now.retained().deliveredCopy(CrewLab.order(ORDER)) != null;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "dan, true, true", "dan, true, false", "dan, false, true", "dan, false, false",
+        "ann, true, true", "ann, true, false", "ann, false, true", "ann, false, false",
+        "ann dan, true, true", "ann dan, false, true", "dan cat, true, false", "ann cat, false, false"
+    })
+    void the_order_returns_under_its_authors_permit(String users, boolean evicts, boolean isNoticed) {
+        SimulatedPeer tablet = deliver(DAY_MS, evicts);
+        List.of(users.split(" ")).forEach(user -> logIn(tablet, user));
+        crew.restart(tablet);
+
+        restoreAndConnect(tablet, isNoticed);
+
+        assertThat(total(server, ORDER)).isEqualTo("300");
+        assertThat(crew.entries(tablet, server))
+                .anyMatch(entry -> entry.signature() != null
+                        && entry.signature().signerId() == VersionSignature.signerIdOf(tablet.peerKey(), "bob"));
+        assertThat(database(tablet).sync().status().undeliveredWork()).isEmpty();
+        assertThat(RestoredServerTest.losses(tablet)).isEmpty();
+        crew.assertQuiet();
+    }
+
+    @Test
+    void the_stranger_never_sees_the_order() {
+        SimulatedPeer tablet = deliver(DAY_MS, false);
+        logIn(tablet, STRANGER);
+        restoreAndConnect(tablet, true);
+        assertThat(total(tablet, ORDER)).isEqualTo("nothing");
+    }
+
+    @Test
+    void a_readable_order_waits_under_its_author_whose_permit_has_expired() {
+        SimulatedPeer tablet = deliver(SHORT_LOGIN_MS, true);
+        logIn(tablet, "ann");
+        lab.run(SHORT_LOGIN_MS);
+
+        restoreAndConnect(tablet, true);
+        assertThat(total(server, ORDER)).isEqualTo("nothing");
+        assertThat(database(tablet).sync().status().undeliveredWork())
+                .extracting(Undelivered::userId)
+                .containsExactly("bob");
+
+        logIn(tablet, "bob");
+        lab.run(10_000);
+        assertThat(total(server, ORDER)).isEqualTo("300");
+    }
+
+    @Test
+    void an_unreadable_order_is_reported_lost_under_its_author_whose_permit_has_expired() {
+        SimulatedPeer tablet = deliver(SHORT_LOGIN_MS, true);
+        lab.run(SHORT_LOGIN_MS);
+        logIn(tablet, STRANGER);
+        assertThat(keepsCopy(tablet)).isFalse();
+
+        restoreAndConnect(tablet, true);
+
+        assertThat(database(tablet).losses().rows())
+                .extracting(row -> row.get("user_id"))
+                .containsExactly(Value.of("bob"));
+        try (Published now = database(tablet).published()) {
+            assertThat(UndeliveredGroup.ofLosses(now))
+                    .extracting(UndeliveredGroup::reason, UndeliveredGroup::userId)
+                    .containsExactly(tuple(Loss.SERVER_ROLLBACK, "bob"));
+        }
+    }
+
+    @Test
+    void an_unreadable_copy_ends_with_its_authors_permit() {
+        SimulatedPeer tablet = deliver(SHORT_LOGIN_MS, true);
+        logIn(tablet, STRANGER);
+        assertThat(keepsCopy(tablet)).isTrue();
+
+        lab.run(SHORT_LOGIN_MS);
+        crew.restart(tablet);
+        lab.run(120_000);
+
+        assertThat(keepsCopy(tablet)).isFalse();
+    }
+}
