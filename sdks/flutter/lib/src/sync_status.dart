@@ -43,8 +43,8 @@ final class DittoSyncStatus {
   /// The user who is logged in, or null.
   final String? userID;
 
-  /// Whether there are subscriptions, and all have received their documents.
-  bool get isComplete => _subscriptions.isNotEmpty && _subscriptions.every((row) => row['state'] == 'complete');
+  /// Whether there are subscriptions, and all have received their documents. It stays true offline.
+  bool get isComplete => _subscriptions.isNotEmpty && _subscriptions.every((row) => row['was_complete'] == true);
 
   /// Whether the device can sync now.
   DittoSyncConnection get connection {
@@ -65,7 +65,7 @@ final class SyncReadings {
 
   final Ditto _ditto;
   late final _findings = _observe("SELECT * FROM system:sync_diagnosis WHERE cause != 'connecting'");
-  late final _subscriptions = _observe('SELECT state FROM system:sync_subscriptions');
+  late final _subscriptions = _observe('SELECT was_complete FROM system:sync_subscriptions');
   late final _undelivered = _observe('SELECT COUNT(*) AS total FROM system:undelivered');
   late final _refused = _observe("SELECT * FROM system:undelivered WHERE reason NOT IN ('waiting', 'otherUser')");
   late final _presence = LiveSnapshot(_ditto.presence.observe);

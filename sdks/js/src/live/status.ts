@@ -5,14 +5,14 @@ import type { RefusedWork, SyncFinding, SyncStatus } from './types.ts';
 
 interface Readings {
   findings: SyncFinding[];
-  subscriptions: { state: string }[];
+  subscriptions: { was_complete: boolean }[];
   undelivered: { total: number }[];
   refused: RefusedWork[];
 }
 
 const QUERIES: Record<keyof Readings, string> = {
   findings: "SELECT * FROM system:sync_diagnosis WHERE cause != 'connecting'",
-  subscriptions: 'SELECT state FROM system:sync_subscriptions',
+  subscriptions: 'SELECT was_complete FROM system:sync_subscriptions',
   undelivered: 'SELECT COUNT(*) AS total FROM system:undelivered',
   refused: "SELECT * FROM system:undelivered WHERE reason NOT IN ('waiting', 'otherUser')",
 };
@@ -88,7 +88,7 @@ class StatusSource extends LiveSource<SyncStatus> {
 function statusOf(ditto: Ditto, { findings, subscriptions, undelivered, refused }: Readings) {
   return {
     connection: connectionOf(ditto, findings),
-    isComplete: subscriptions.length > 0 && subscriptions.every(({ state }) => state === 'complete'),
+    isComplete: subscriptions.length > 0 && subscriptions.every((row) => row.was_complete),
     undelivered: undelivered[0]?.total ?? 0,
     refused,
     findings,

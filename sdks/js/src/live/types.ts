@@ -70,7 +70,7 @@ export interface UserState {
 export interface SyncStatus {
   /** `online` means a link to the server, or to any peer if the database has no server. */
   readonly connection: 'online' | 'connecting' | 'offline' | 'loginRejected';
-  /** Whether there are subscriptions, and all have received their documents. */
+  /** Whether there are subscriptions, and all have received their documents. It stays true offline. */
   readonly isComplete: boolean;
   /** The number of rows in `system:undelivered`, including the refused ones. */
   readonly undelivered: number;

@@ -41,6 +41,7 @@ test('the bindings on a shared device', async (t) => {
     await ditto.store.execute("ALTER SYSTEM SET forbidden_writes = 'WARN'");
     await Promise.all([insert('ann'), insert('forbidden')]);
     await until(() => status.connection === 'offline' && status.undelivered === 2);
+    assert.equal(status.isComplete, true);
     link.up();
     await until(() => status.undelivered === 1 && status.refused.length === 1);
     assert.equal(status.refused[0].fields.text, 'old');
