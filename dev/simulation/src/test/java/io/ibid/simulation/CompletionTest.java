@@ -131,6 +131,35 @@ class CompletionTest extends SessionFixture {
         assertThat(wasComplete(device)).isTrue();
     }
 
+    @Test
+    void a_completion_after_an_eviction_outlasts_a_restart() {
+        String large = ORDERS + " WHERE (`orders`.`cents` > 100)";
+        device.die(false);
+        lab.start(device, List.of(server), large);
+        runUntil(() -> mayStopWaiting(device));
+        lab.write(device, t -> Lab.evict(t, "orders", "first"));
+        runUntil(() -> mayStopWaiting(device));
+        lab.run(1_000);
+
+        device.die(false);
+        lab.start(device, List.of(), large);
+        lab.run(100);
+
+        assertThat(Lab.row(device, "sync_subscriptions", large).get("was_complete"))
+                .isEqualTo(Value.TRUE);
+    }
+
+    @Test
+    void a_neighbour_ends_the_wait_if_the_server_has_stopped_its_sync() {
+        SimulatedPeer report = lab.peer(false);
+        Lab.process(server).database().sync().stop();
+
+        lab.start(report, List.of(server, device), ORDERS);
+        runUntil(() -> mayStopWaiting(report));
+
+        assertThat(Lab.knows(report, "orders", "first")).isTrue();
+    }
+
     private static boolean wasComplete(SimulatedPeer peer) {
         return Lab.row(peer, "sync_subscriptions", ORDERS).get("was_complete").equals(Value.TRUE);
     }

@@ -74,7 +74,7 @@ final class Dialer implements Links.Dialler {
     /** The cause that was last logged as a warning; empty after a success. */
     private String lastWarning = "";
 
-    /** Consecutive connections that closed during the handshake without an ERROR. */
+    /** Consecutive connections that closed during the handshake without an ERROR, or because the remote peer is stopping. */
     private int silentCloses;
 
     Dialer(
@@ -209,6 +209,12 @@ final class Dialer implements Links.Dialler {
                     "the connection ended during the handshake: " + reason));
         }
         backOff(session.retryAfterMs(), error != null && error.isMisconfiguration());
+    }
+
+    /** Called when the remote peer has ended a handshake with the routine ERROR {@code stopping}. */
+    void onRemoteStopping(String text) {
+        onSilentClose(new ConnectionFailure(
+                ConnectionFailure.Kind.CLOSED, "the remote peer rejected the connection: " + text));
     }
 
     /**

@@ -404,6 +404,9 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
         } else {
             disconnectLog.log(session, code, text, isFromRemote);
         }
+        if (dialer != null && !session.wasEstablished() && isFromRemote && code == FaultCode.STOPPING) {
+            dialer.onRemoteStopping(text);
+        }
         if (code.isShownAsLastError(isFromRemote)) {
             setLastError(session, text);
         }

@@ -28,7 +28,8 @@ import org.slf4j.Logger;
 /**
  * The resume token for one sender during one session. A token is written in the same commit as the data that it
  * describes. A unit that changes nothing makes no commit, so its token waits for the next commit or for a minute; an
- * older token is always valid. The first token that completes a query is written at once. Loop only.
+ * older token is always valid. The first token that completes a query, or confirms a device's evictions, is written
+ * at once. Loop only.
  */
 final class TokenTracker {
     private static final Logger log = Logs.of(TokenTracker.class);
@@ -306,14 +307,20 @@ final class TokenTracker {
 
     /** Advances to a token whose unit made no commit. */
     void advanceUnsaved(ResumeToken token) {
+        boolean confirmsEvictions = confirmsEvictions(token);
         setCurrent(token);
         unsaved = token;
-        if (token.commit() > 0 && !savedQueries.containsAll(token.complete())) {
-            // Without this token, the next session would request every document that these queries select.
+        if (token.commit() > 0 && (confirmsEvictions || !savedQueries.containsAll(token.complete()))) {
+            // Without this token, the next session would request every document that these queries select. And a
+            // device that restarts offline would not know that they are complete.
             save();
         } else {
             saveTimer.schedule(SyncThreshold.TOKEN_SAVE_MS.startTimer());
         }
+    }
+
+    private boolean confirmsEvictions(ResumeToken next) {
+        return context.access().isDevice() && current != null && current.asOf() < evictedAt && next.asOf() >= evictedAt;
     }
 
     /** Records that an anti-entropy round has just ended. */
