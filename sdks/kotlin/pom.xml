@@ -36,7 +36,7 @@
         <version>${kotlin}</version>
         <configuration>
           <jvmTarget>${maven.compiler.release}</jvmTarget>
-          <!-- Release 0.3.0 has default methods in its interfaces, which language version 2.1 would not generate by itself. -->
+          <!-- Release 0.6.0 has default methods in its interfaces, which language version 2.1 would not generate by itself. -->
           <args><arg>-Werror</arg><arg>-Xsuppress-version-warnings</arg><arg>-jvm-default=enable</arg></args>
           <compilerPlugins><plugin>kotlinx-serialization</plugin></compilerPlugins>
         </configuration>

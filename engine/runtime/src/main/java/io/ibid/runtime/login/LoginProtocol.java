@@ -132,8 +132,8 @@ public final class LoginProtocol {
     }
 
     /**
-     * Returns the encoded revocations of the second response, which must be stored before its login is used. Servers of
-     * earlier releases send none.
+     * Returns the encoded revocations of the second response, which must be stored before its login is used. A server
+     * that issues no certificates sends none.
      */
     static List<byte[]> revocations(Value.Struct response) throws IOException {
         List<byte[]> encodings = new ArrayList<>();

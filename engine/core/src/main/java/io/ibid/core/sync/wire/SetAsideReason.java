@@ -23,8 +23,7 @@ public enum SetAsideReason {
 
     BOUNDS(
             "documentTooManyWriters",
-            "it has more writers or separate writes than the receiver accepts; upgrade the receiver if it is of an earlier release,"
-                    + " or else delete the document, or evict it by its _id"),
+            "it has more writers or separate writes than the receiver accepts; delete the document, or evict it by its _id"),
 
     MEMORY(
             "documentNeedsTooMuchMemory",

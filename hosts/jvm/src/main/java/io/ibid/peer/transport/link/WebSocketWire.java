@@ -45,8 +45,7 @@ public final class WebSocketWire implements Wire {
     }
 
     /**
-     * Like {@link #dial}, for the WebSocket in which small peers run TLS. Returns null if there is none, as at a server
-     * or a peer of an earlier release.
+     * Like {@link #dial}, for the WebSocket in which small peers run TLS. Returns null if there is none, as at a server.
      */
     public static @Nullable MessagePipe dialPeer(WebClient client, ServerAddress address) throws IOException {
         try {
