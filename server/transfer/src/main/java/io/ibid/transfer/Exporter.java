@@ -8,6 +8,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.runtime.statement.AccessRules;
+import io.ibid.server.transfer.DeclaredLists;
 import io.ibid.transfer.client.DatabaseClient;
 import io.ibid.transfer.client.Names;
 import io.ibid.transfer.client.StatementResult;

@@ -5,6 +5,7 @@ import io.ibid.core.query.preparation.WriteCheck;
 import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
+import io.ibid.server.transfer.DeclaredLists;
 import io.ibid.transfer.file.Entry;
 import io.ibid.transfer.file.EntrySource;
 import io.ibid.transfer.file.InputFile;

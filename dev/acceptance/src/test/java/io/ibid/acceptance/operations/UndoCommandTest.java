@@ -117,6 +117,16 @@ class UndoCommandTest {
     }
 
     @Test
+    void the_preview_shows_declared_lists_as_arrays() {
+        write(server.database, "ALTER SYSTEM SET schema = 'COLLECTION menus (dishes LIST OF STRING)'");
+        write(server.database, "INSERT INTO menus DOCUMENTS ({'_id': 1, 'dishes': ['soup', 'pie']})");
+        long mistake = write(server.database, "UPDATE menus SET dishes = ['soup'] WHERE _id = 1");
+
+        assertThat(undo(0, "--from " + mistake + " --to " + mistake))
+                .contains("menus 1: {\"dishes\":[\"soup\"]} -> {\"dishes\":[\"soup\",\"pie\"]}");
+    }
+
+    @Test
     void a_removed_member_returns_only_if_the_undo_names_the_collection() throws Exception {
         PermissionsTemplate template = PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse("""
                 {"sets": [{"name": "mine", "query": "SELECT product FROM members WHERE _id = :user"}],

@@ -1,10 +1,13 @@
 package io.ibid.server.undo;
 
+import io.ibid.core.crdt.Document;
+import io.ibid.core.query.schema.FieldShape;
 import io.ibid.core.store.decision.UndoDecision;
 import io.ibid.core.store.decision.UndoDecision.Outcome;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.server.transfer.DeclaredLists;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +23,13 @@ final class UndoEffects {
 
     private final SortedMap<String, long[]> counts = new TreeMap<>();
     private final List<Value> examples = new ArrayList<>();
+    private final Map<String, FieldShape> definitions;
     private long changed;
+
+    /** @param definitions those of the schema, by collection */
+    UndoEffects(Map<String, FieldShape> definitions) {
+        this.definitions = definitions;
+    }
 
     /** Removes the counts and examples of a collection that is not undone. */
     void remove(String collection) {
@@ -66,14 +75,11 @@ final class UndoEffects {
         return changed;
     }
 
-    private static Value example(UndoDecision.Plan plan) {
+    private Value example(UndoDecision.Plan plan) {
         Record stored = plan.stored();
-        Value.Struct before = stored == null || stored.isTombstone()
-                ? null
-                : stored.document().reading().root().value();
-        Value.Struct after = plan.result().isTombstone()
-                ? null
-                : plan.result().reading().root().value();
+        FieldShape definition = definitions.get(plan.key().collection());
+        Value.Struct before = stored == null ? null : fieldsOf(stored.document(), definition);
+        Value.Struct after = fieldsOf(plan.result(), definition);
         boolean isWhole = plan.outcome() == Outcome.RESTORED;
         return Value.Struct.builder()
                 .put("collection", Value.of(plan.key().collection()))
@@ -81,6 +87,13 @@ final class UndoEffects {
                 .put("before", differences(before, isWhole ? null : after))
                 .put("after", differences(after, isWhole ? null : before))
                 .build();
+    }
+
+    /** Returns null for a deleted document. */
+    private static Value.@Nullable Struct fieldsOf(Document document, @Nullable FieldShape definition) {
+        return document.isTombstone()
+                ? null
+                : DeclaredLists.asArrays(document.reading().root().value(), definition);
     }
 
     /** Returns the fields that the other version lacks or has otherwise. Long ones are only named. */

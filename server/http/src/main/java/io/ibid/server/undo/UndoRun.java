@@ -3,6 +3,7 @@ package io.ibid.server.undo;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.settings.Catalogue;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.image.FirstArrivalTable;
@@ -146,7 +147,13 @@ public final class UndoRun {
             scan(span, mistakes, tables.trail(), request::selectsOrigin, commit -> summary.add(commit, span.time()));
             Undoing undoing = new Undoing(this, database, request, summary, span, mistakes, tables);
             String obstacle = summary.obstacle();
-            return obstacle == null ? undoing.run() : undoing.report(new UndoEffects(), obstacle, null);
+            return obstacle == null
+                    ? undoing.run()
+                    : undoing.report(
+                            new UndoEffects(
+                                    database.parameters().get(Catalogue.SCHEMA).collections()),
+                            obstacle,
+                            null);
         }
     }
 

@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Mistake;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.settings.Catalogue;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.UndoDecision;
@@ -94,7 +95,8 @@ final class Undoing {
         if (obstacle != null || !request.isApplied()) {
             return report(preview, obstacle, unaccepted(tables.waitingRepairs()));
         }
-        UndoEffects effects = new UndoEffects();
+        UndoEffects effects =
+                new UndoEffects(database.parameters().get(Catalogue.SCHEMA).collections());
         run.begin("writing");
         Stream.concat(tables.selected().stream(), unconnected().stream())
                 .forEach(collection -> forEachBatch(collection, batch -> write(batch, effects)));
@@ -141,7 +143,8 @@ final class Undoing {
 
     private UndoEffects preview() {
         run.begin("comparing");
-        UndoEffects preview = new UndoEffects();
+        UndoEffects preview =
+                new UndoEffects(database.parameters().get(Catalogue.SCHEMA).collections());
         BiConsumer<String, Consumer<List<UndoDecision.Plan>>> planner =
                 (collection, observer) -> forEachBatch(collection, batch -> {
                     List<UndoDecision.Plan> plans = new ArrayList<>();

@@ -1,4 +1,4 @@
-package io.ibid.transfer;
+package io.ibid.server.transfer;
 
 import io.ibid.core.list.StoredList;
 import io.ibid.core.query.schema.FieldShape;
@@ -9,11 +9,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the lists of a stored document as arrays. Unlike a statement under the schema, it hides no other value. */
-final class DeclaredLists {
+public final class DeclaredLists {
     private DeclaredLists() {}
 
     /** @param definition null if the schema does not declare the collection */
-    static Value.Struct asArrays(Value.Struct document, @Nullable FieldShape definition) {
+    public static Value.Struct asArrays(Value.Struct document, @Nullable FieldShape definition) {
         return (Value.Struct) convert(document, definition);
     }
 
@@ -23,7 +23,7 @@ final class DeclaredLists {
      * @param collection as it is written in a statement
      * @param where blank for all documents
      */
-    static String condition(String collection, String where, @Nullable FieldShape definition) {
+    public static String condition(String collection, String where, @Nullable FieldShape definition) {
         boolean namesList = definition != null && listNames(definition).anyMatch(name -> hasWord(where, name));
         return namesList
                 ? "_id IN (SELECT /*+ {\"#undeclared\": false} */ _id FROM " + collection + " WHERE (\n" + where
