@@ -13,6 +13,7 @@ import io.ibid.testkit.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class MetricsTest {
+    private static final Path ALERT_RULES = Path.of("../../examples/deploy/prometheus-rules.yaml");
+
     @TempDir
     private Path folder;
 
@@ -141,6 +144,30 @@ class MetricsTest {
             assertThat(Command.of(promtool, "check", "metrics").reading(scraped).output())
                     .isEmpty();
         }
+    }
+
+    @Test
+    void promtool_accepts_the_alert_rules() throws Exception {
+        String promtool = String.valueOf(Programs.require("promtool"));
+        assertThat(Command.of(
+                                promtool,
+                                "check",
+                                "rules",
+                                ALERT_RULES.toAbsolutePath().toString())
+                        .output())
+                .contains("SUCCESS");
+    }
+
+    /** An alert on a metric that does not exist never fires. */
+    @Test
+    void the_alert_rules_name_only_metrics_of_the_manual() throws Exception {
+        String manual = Files.readString(Path.of("../../docs/reference/metrics.md"));
+        assertThat(Pattern.compile("ibid_server_(\\w+)")
+                        .matcher(Files.readString(ALERT_RULES))
+                        .results()
+                        .map(metric -> "`" + metric.group(1) + "`"))
+                .contains("`undelivered_age_seconds`", "`refused_changes`")
+                .allSatisfy(name -> assertThat(manual).contains(name));
     }
 
     @Test
