@@ -1,11 +1,13 @@
 package io.ibid.simulation;
 
+import static io.ibid.simulation.AttachmentLab.bytes;
 import static io.ibid.simulation.CrewLab.ORDERS;
 import static io.ibid.simulation.CrewLab.database;
 import static io.ibid.simulation.CrewLab.total;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.read.Published;
@@ -19,6 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restored server has lost an order that Bob has delivered, and another user has his tablet by now. */
 class SharedTabletRestoreTest {
@@ -30,7 +33,7 @@ class SharedTabletRestoreTest {
     private final CrewLab crew = new CrewLab(new Lab());
     private final Lab lab = crew.lab;
     private final SimulatedPeer server = crew.server;
-    private final Disk backup = server.disk().copy(1);
+    private Disk backup = server.disk().copy(1);
 
     private SimulatedPeer deliver(long loginMs, boolean evicts) {
         SimulatedPeer tablet = crew.tablet(crew.grant("bob", CrewLab.rightsOf("bob"), loginMs), server);
@@ -72,7 +75,8 @@ class SharedTabletRestoreTest {
     @CsvSource({
         "dan, true, true", "dan, true, false", "dan, false, true", "dan, false, false",
         "ann, true, true", "ann, true, false", "ann, false, true", "ann, false, false",
-        "ann dan, true, true", "ann dan, false, true", "dan cat, true, false", "ann cat, false, false"
+        "ann dan, true, true", "ann dan, false, true", "dan cat, true, false", "ann cat, false, false",
+        "ann bob ann, false, true", "ann bob dan, false, true", "dan bob dan, true, true"
     })
     void the_order_returns_under_its_authors_permit(String users, boolean evicts, boolean isNoticed) {
         SimulatedPeer tablet = deliver(DAY_MS, evicts);
@@ -145,5 +149,92 @@ class SharedTabletRestoreTest {
         lab.run(120_000);
 
         assertThat(keepsCopy(tablet)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ann, 20000", "ann, 86400000", "dan, 20000", "dan, 86400000"})
+    void a_backup_with_the_order_leaves_no_work(String user, long loginMs) {
+        SimulatedPeer tablet = deliver(loginMs, true);
+        backup = server.disk().copy(3);
+        logIn(tablet, user);
+        lab.run(SHORT_LOGIN_MS);
+
+        restoreAndConnect(tablet, true);
+        lab.run(30_000);
+
+        assertThat(total(server, ORDER)).isEqualTo("300");
+        assertThat(database(tablet).sync().status().undeliveredWork()).isEmpty();
+        assertThat(RestoredServerTest.losses(tablet)).isEmpty();
+        crew.assertQuiet();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ann, 20000", "ann, 86400000", "dan, 20000", "dan, 86400000"})
+    void an_order_that_the_server_has_evicted_stays_away(String user, long loginMs) {
+        SimulatedPeer tablet = deliver(loginMs, true);
+        lab.write(server, t -> Lab.evict(t, ORDERS, ORDER));
+        lab.run(2_000);
+        backup = server.disk().copy(3);
+        logIn(tablet, user);
+        lab.run(SHORT_LOGIN_MS);
+
+        restoreAndConnect(tablet, true);
+        lab.run(30_000);
+
+        assertThat(total(server, ORDER)).isEqualTo("nothing");
+        assertThat(database(tablet).sync().status().undeliveredWork()).isEmpty();
+        crew.assertQuiet();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_readable_order_returns_with_its_photo(boolean evicts) {
+        SimulatedPeer tablet = crew.tablet("bob", server);
+        Blob photo = crew.shops.attachments.add(tablet, bytes(50_000));
+        crew.shops.attachments.refer(tablet, ORDERS, ORDER, photo);
+        lab.run(10_000);
+        assertThat(AttachmentLab.read(server, photo.id())).isEqualTo(bytes(50_000));
+        if (evicts) {
+            lab.unsubscribe(tablet, CrewLab.QUERIES[0]);
+            lab.write(tablet, t -> Lab.evict(t, ORDERS, ORDER));
+            lab.run(500);
+        }
+        crew.disconnect(tablet, server);
+        logIn(tablet, "ann");
+
+        restoreAndConnect(tablet, true);
+        lab.run(60_000);
+
+        assertThat(database(tablet).sync().status().undeliveredWork()).isEmpty();
+        crew.assertQuiet();
+        assertThat(AttachmentLab.read(server, photo.id())).isEqualTo(bytes(50_000));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ann, true", "ann, false", "dan, true", "dan, false"})
+    void the_order_returns_after_a_second_restore(String user, boolean evicts) {
+        SimulatedPeer tablet = deliver(DAY_MS, evicts);
+        logIn(tablet, user);
+        restoreAndConnect(tablet, true);
+        crew.disconnect(tablet, server);
+        restoreAndConnect(tablet, true);
+        assertThat(total(server, ORDER)).isEqualTo("300");
+        crew.assertQuiet();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ann, true", "ann, false", "dan, true", "dan, false"})
+    void a_lost_deletion_returns(String user, boolean isNoticed) {
+        SimulatedPeer tablet = crew.tablet("bob", server);
+        crew.sell(tablet, ORDER, 300);
+        backup = server.disk().copy(3);
+        lab.write(tablet, t -> Lab.delete(t, ORDERS, ORDER));
+        lab.run(2_000);
+        crew.disconnect(tablet, server);
+        logIn(tablet, user);
+        restoreAndConnect(tablet, isNoticed);
+        assertThat(total(server, ORDER)).isEqualTo("nothing");
+        assertThat(database(tablet).sync().status().undeliveredWork()).isEmpty();
+        crew.assertQuiet();
     }
 }

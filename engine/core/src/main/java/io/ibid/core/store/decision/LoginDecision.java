@@ -225,14 +225,23 @@ public final class LoginDecision {
         puts.add(LoginTable.presentNumber(number));
         puts.add(LoginTable.presentSince(leftAt));
         puts.add(Absences.of(image, former.number()).leaving(head.commitId()).put(former.number()));
-        Absences absences = new HiddenCopies(image).hasCopies(number) ? Absences.of(image, number) : Absences.ALWAYS;
-        puts.add(absences.returning(leftAt).put(number));
+        puts.add(absencesOf(image, number).returning(leftAt).put(number));
         // A sweep is needed even under equal rules, because the former user may have written documents that these rules
         // do not let anybody read.
         puts.add(rulesSince(head.commitId(), /* hidesFormerUser= */ true));
         puts.forEach(transaction::put);
         // The change is always a commit, so that the next user's statements never return a commit id of the former one.
         return transaction.sealAsCommit();
+    }
+
+    /** @param number this login's, which may have belonged to a user who is removed */
+    private Absences absencesOf(Image image, int number) {
+        Absences stored = Absences.of(image, number);
+        if (new HiddenCopies(image).hasCopies(number)) {
+            return stored;
+        }
+        User known = LoginTable.user(image.snapshot(), number);
+        return known != null && known.id().equals(userId) ? stored.withoutLaterStays() : Absences.ALWAYS;
     }
 
     /** Returns whether this login may see all that the store shows, even if none of its steps has run. */

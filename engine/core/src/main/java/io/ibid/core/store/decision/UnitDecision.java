@@ -230,7 +230,9 @@ final class UnitDecision {
             }
         } else if (admission == Admission.REFUSED) {
             Refusals.Refused refused = new Refusals.Refused(Refusals.Reason.PERMISSION, 0, Refusals.NEVER);
-            if (unit.reception().mayReveal(key)) {
+            if (asksAboutEvictedEvents(staged)) {
+                passed(key);
+            } else if (unit.reception().mayReveal(key)) {
                 refuse(staged, head.vv(key), refused);
             } else {
                 refuseUnreadable(staged, refused);
@@ -252,6 +254,20 @@ final class UnitDecision {
         }
         refuse(staged, here, new Refusals.Refused(Refusals.Reason.CLOCK, here.maxHlc(), head.acceptableFromMs(vv)));
         return true;
+    }
+
+    /**
+     * Whether a digest names only events that this server has had, and has evicted. Its sender keeps a copy that it may not
+     * send until it learns that, and would otherwise keep even an erased document for ever.
+     */
+    private boolean asksAboutEvictedEvents(IncomingUnit.Staged staged) {
+        DocumentKey key = staged.key();
+        EvictedVersion evicted = head.isServer() ? EvictedVersion.find(image, key) : null;
+        VersionVector vv = CounterStarts.withoutShared(staged.vv());
+        return evicted != null
+                && staged.delta().isDigest()
+                && vv.isAtMost(evicted.version().join(head.vv(key)))
+                && (unit.reception().mayReveal(key) || unit.reception().isWrittenBySender(vv));
     }
 
     /**

@@ -15,7 +15,7 @@ public record Absences(List<Long> bounds) {
     /** Older ranges are dropped, so that their commits wait for the user's copies too. */
     public static final int COUNT_MAX = 100;
 
-    /** The absences of a user who has never logged in here, or has left no copies. */
+    /** The absences of a user whom the store does not know. */
     public static final Absences ALWAYS = new Absences(List.of(0L));
 
     private static final String NAMESPACE = "absences";
@@ -41,6 +41,15 @@ public record Absences(List<Long> bounds) {
     /** Ends an absence: the commits after this one are the user's. */
     public Absences returning(long commit) {
         return isAway() ? with(commit) : this;
+    }
+
+    /**
+     * Returns the absences of a user who is away, and has left no copies. Only the stay of the device's first user still
+     * matters, because that user's writes have no mark that names their author.
+     */
+    public Absences withoutLaterStays() {
+        boolean hasFirstBound = !bounds.isEmpty() && bounds.size() / 2 < COUNT_MAX;
+        return hasFirstBound ? new Absences(List.of(bounds.getFirst())) : ALWAYS;
     }
 
     private boolean isAway() {
