@@ -39,6 +39,7 @@ const REASONS = new Map([
   ['waiting', 'On its way'],
   ['otherUser', 'Left by another user'],
   ['permissionDenied', 'No permission to write'],
+  ['serverRollback', 'Lost in a restore of the server'],
   ['attachmentDamaged', 'Damaged on the device'],
   ['attachmentTooBig', 'Too large for a cluster without an object store'],
 ]);
