@@ -51,7 +51,11 @@ final class OpeningClassesTest {
     @ValueSource(
             strings = {
                 "io.ibid.core.sync.send.SendStream",
+                "io.ibid.core.sync.session.CommitDispatcher",
+                "io.ibid.core.sync.connection.DiscoveredLinks",
+                "io.ibid.core.mesh.Alarm",
                 "io.ibid.core.mesh.PresenceCodec",
+                "io.ibid.core.route.Tunnels",
                 "io.ibid.core.attachment.fetch.Fetch",
                 "io.ibid.runtime.login.LoginAttempt",
                 "io.ibid.peer.runtime.sync.Lan",

@@ -1,5 +1,6 @@
 package io.ibid.core.database;
 
+import io.ibid.core.env.LazyPart;
 import io.ibid.core.live.LiveQueries;
 import io.ibid.core.mesh.ChooserSettings;
 import io.ibid.core.mesh.ConnectionChooser;
@@ -24,7 +25,7 @@ final class ActiveSettings {
     private final Parameters parameters;
     private final SyncEngine sync;
     private final Presence presence;
-    private final ConnectionChooser chooser;
+    private final LazyPart<ConnectionChooser> chooser;
     private final Revocations revocations;
     private final LiveQueries liveQueries;
     /** Derived from the values that were read last. */
@@ -47,7 +48,7 @@ final class ActiveSettings {
             Parameters parameters,
             SyncEngine sync,
             Presence presence,
-            ConnectionChooser chooser,
+            LazyPart<ConnectionChooser> chooser,
             Revocations revocations,
             LiveQueries liveQueries) {
         this.parameters = parameters;
@@ -106,7 +107,7 @@ final class ActiveSettings {
         sync.setBackground(values.isInBackground());
         revocations.setEnforced(values.get(Catalogue.PEER_CERTIFICATE_REVOCATION_CHECK_ENABLED));
         presence.setMultihop(values.get(Catalogue.PRESENCE_USE_MULTIHOP));
-        chooser.setSettings(ofChooser(values));
+        chooser.ifCreated(created -> created.setSettings(ofChooser(values)));
         sync.status()
                 .useMilliseconds(values.get(Catalogue.DATA_SYNC_INFO_TIME_UNIT).equals("ms"));
         DeclaredSchema schema = values.get(Catalogue.SCHEMA);

@@ -6,6 +6,7 @@ import io.ibid.core.auth.Revocation;
 import io.ibid.core.database.requests.Requests;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Env;
+import io.ibid.core.env.LazyPart;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.live.LiveQueries;
@@ -24,6 +25,7 @@ import io.ibid.core.remote.RemoteQueries;
 import io.ibid.core.remote.RoutedQueries;
 import io.ibid.core.revocation.Revocations;
 import io.ibid.core.route.Circuits;
+import io.ibid.core.route.TunnelSecurity;
 import io.ibid.core.route.Tunnels;
 import io.ibid.core.salvage.SalvagingStorage;
 import io.ibid.core.settings.Catalogue;
@@ -67,9 +69,9 @@ public final class Database {
     private final Requests requests;
     private final Attachments attachments;
     private final Presence presence;
-    private final ConnectionChooser chooser;
+    private final LazyPart<ConnectionChooser> chooser;
     private final RemoteQueries remoteQueries;
-    private final RoutedQueries routedQueries;
+    private final LazyPart<RoutedQueries> routedQueries;
     private final ActiveSettings settings;
     private final SmallPeerInfo smallPeerInfo;
     private final Indexing indexing;
@@ -119,7 +121,7 @@ public final class Database {
                 () -> {
                     setWatcher.restart();
                     sync().abortSessions();
-                    chooser().restartAfterFullHeap();
+                    restartChooser();
                     liveQueries.restart();
                 },
                 () -> attachments().resumeWork());
@@ -172,16 +174,18 @@ public final class Database {
                 config.sync().isServer(),
                 env,
                 (device, grant) -> revocations().find(device, grant));
-        this.chooser = new ConnectionChooser(
-                presence.own(),
-                env.clock(),
-                env.timers(),
-                env.randomness(),
-                sync.meshLinks(),
-                () -> MeshTopology.of(presence.graph()),
-                ActiveSettings.ofChooser(parameters.current()));
-        sync.whenStarted(presence::onSyncStarted);
-        presence.whenChanged(chooser::meshChanged);
+        this.chooser = new LazyPart<>(
+                timers,
+                () -> new ConnectionChooser(
+                        presence.own(),
+                        env.clock(),
+                        env.timers(),
+                        env.randomness(),
+                        sync.meshLinks(),
+                        () -> MeshTopology.of(presence.graph()),
+                        ActiveSettings.ofChooser(parameters.current())));
+        sync.whenStarted(this::startMesh);
+        presence.whenChanged(() -> chooser.ifCreated(ConnectionChooser::meshChanged));
         presence.whenChanged(() -> {
             PresenceGraph graph = presence.graph();
             sync.onMeshChanged(peer -> graph.member(peer) != null);
@@ -199,9 +203,17 @@ public final class Database {
         }
         store.register(revocations);
         Circuits circuits = new Circuits(config.sync().peerKey(), config.sync().isServer());
-        this.routedQueries = new RoutedQueries(
-                remoteQueries,
-                new Tunnels(circuits, presence::graph, revocations::find, env.clock(), env.timers(), env.offload()));
+        this.routedQueries = new LazyPart<>(
+                timers,
+                () -> new RoutedQueries(
+                        remoteQueries,
+                        new Tunnels(
+                                circuits,
+                                presence::graph,
+                                revocations::find,
+                                env.clock(),
+                                env.timers(),
+                                env.offload())));
         Redelivery redelivery = new Redelivery(
                 config.sync().isServer(),
                 env.timers(),
@@ -292,11 +304,22 @@ public final class Database {
         return taskRecovery;
     }
 
+    /** The handshakes need the chooser's limits and sync group, and a remote peer may open a tunnel at once. */
+    private void startMesh() {
+        chooser.get();
+        routedQueries.get();
+        presence.onSyncStarted();
+    }
+
+    private void restartChooser() {
+        chooser.ifCreated(ConnectionChooser::restartAfterFullHeap);
+    }
+
     private void announceTopics() {
         try (Published opened = store.published()) {
             LocalTopics topics = new LocalTopics(sync, opened.collections(), summary -> {
                 presence.setSubscriptions(summary);
-                chooser.setSubscriptions(summary);
+                chooser.set("subscriptions", created -> created.setSubscriptions(summary));
             });
             sync.whenInterestsChange(topics::update);
             publisher.listen(topics::onCommit);
@@ -443,7 +466,7 @@ public final class Database {
         timers.assertOnLoop();
         rights.setLogin(login);
         presence.setLogin(login);
-        chooser.setLogin(login.grant());
+        chooser.set("login", created -> created.setLogin(login.grant()));
         rights.awaitLogin(applied, failed);
     }
 
@@ -475,7 +498,7 @@ public final class Database {
     public void setSyncGroup(long group) {
         timers.assertOnLoop();
         presence.setSyncGroup(group);
-        chooser.setSyncGroup(group);
+        chooser.set("sync group", created -> created.setSyncGroup(group));
     }
 
     /** Returns the revoked logins. Loop only, except for listing and finding. */
@@ -494,11 +517,11 @@ public final class Database {
     }
 
     /**
-     * Returns the part that chooses the discovered peers to connect to. Loop only, except for
-     * {@link ConnectionChooser#statuses}.
+     * Returns the part that chooses the discovered peers to connect to. Loop only. Once sync has started, any
+     * thread may read its {@link ConnectionChooser#statuses}.
      */
     public ConnectionChooser chooser() {
-        return chooser;
+        return chooser.get();
     }
 
     /** Returns the queries from a server to its devices. Loop only, except for the list of connected peers. */
@@ -506,9 +529,14 @@ public final class Database {
         return remoteQueries;
     }
 
+    /** Loop. Lets this peer open and accept the tunnels of {@link #routedQueries}. Otherwise it only relays. */
+    public void secureTunnelsWith(TunnelSecurity security) {
+        routedQueries.set("security", created -> created.start(security));
+    }
+
     /** Returns the remote queries through relays, and between devices. Loop only. */
     public RoutedQueries routedQueries() {
-        return routedQueries;
+        return routedQueries.get();
     }
 
     /** Returns the writer of the document in which this device describes itself to servers. Loop only. */

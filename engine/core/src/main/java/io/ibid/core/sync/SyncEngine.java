@@ -7,6 +7,7 @@ import io.ibid.core.auth.WritePermit;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Env;
+import io.ibid.core.env.LazyPart;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
@@ -53,6 +54,7 @@ import io.ibid.core.sync.progress.TokenCache;
 import io.ibid.core.sync.receive.ReceiverRegistry;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.session.Session;
+import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.sync.status.SyncFacts;
 import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.sync.subscription.QueryCache;
@@ -80,9 +82,10 @@ public final class SyncEngine {
 
     private final SyncHost host;
     private final ReceiverRegistry receivers;
-    private final SessionRegistry sessions;
+    private final LazyPart<SessionRegistry> sessions;
     private final SyncStatus status;
     private final TombstoneIndexer tombstoneIndexer;
+    private Interceptor interceptor = Interceptor.NONE;
     private Runnable interestListener = () -> {};
     private Runnable startListener = () -> {};
 
@@ -146,23 +149,24 @@ public final class SyncEngine {
                     new ScanTurns(env.timers()),
                     this::onStatusChanged);
         }
-        this.sessions = new SessionRegistry(host, receivers, setWatcher);
+        this.sessions = new LazyPart<>(env.timers(), () -> new SessionRegistry(host, receivers, setWatcher));
         this.tombstoneIndexer = new TombstoneIndexer(host);
-        this.status = new SyncStatus(host, sessions, statements);
+        this.status = new SyncStatus(host, new StatusOfSessions(), statements);
     }
 
     // ---- connections
 
     /** Adds a side channel to the sessions that start from now on. */
     public void addSideChannel(SideChannel channel) {
-        sessions.addSideChannel(channel);
+        sessions.set(channel, registry -> registry.addSideChannel(channel));
     }
 
     /**
      * For the simulator, before {@link #start}: passes the messages and writes of all sessions through the interceptor.
      */
     public void intercept(Interceptor faults) {
-        sessions.setInterceptor(faults);
+        interceptor = faults;
+        sessions.set("interceptor", registry -> registry.setInterceptor(faults));
     }
 
     /**
@@ -170,7 +174,7 @@ public final class SyncEngine {
      * session.
      */
     public void verifySkippedSessions() {
-        sessions.dispatcher().verifySkippedSessions();
+        sessions.set("verification", registry -> registry.dispatcher().verifySkippedSessions());
     }
 
     /**
@@ -187,7 +191,7 @@ public final class SyncEngine {
         startedAtMs = host.env().clock().monotonicMs();
         host.deliveries().onSyncStarted();
         startListener.run();
-        sessions.start();
+        sessions.get().start();
     }
 
     /** Sets the listener that runs at each {@link #start}. */
@@ -197,38 +201,38 @@ public final class SyncEngine {
 
     /** Ends all sessions and stops dialing. Subscriptions and addresses are kept for the next {@link #start}. */
     public void stop() {
-        sessions.stop();
+        sessions.ifCreated(SessionRegistry::stop);
     }
 
     /** Keeps a connection to the address, and reconnects when it breaks. */
     public void connect(String address) {
         host.deliveries().expectRemotePeer();
-        sessions.addAddress(address);
+        sessions.get().addAddress(address);
     }
 
     /** Closes the connection to the address and stops dialing it. */
     public void disconnect(String address) {
-        sessions.removeAddress(address);
+        sessions.ifCreated(registry -> registry.removeAddress(address));
     }
 
     /** Starts a session on a connection that a remote peer has dialed. */
     public Link.Handler accept(Link link) {
-        return sessions.accept(link);
+        return sessions.get().accept(link);
     }
 
     /** Records a remote peer's attempt to connect or log in that failed before it became a session. */
     public void reportRejection(String address, @Nullable PeerKey peer, ConnectionFailure failure) {
-        sessions.rejections().add(address, peer, failure);
+        sessions.get().rejections().add(address, peer, failure);
     }
 
     /** Returns the links to discovered peers, for the connection chooser. */
     public MeshLinks meshLinks() {
-        return sessions.discovered();
+        return sessions.get().discovered();
     }
 
     /** Called when presence has a new graph of the mesh. */
     public void onMeshChanged(Predicate<PeerKey> isInMesh) {
-        sessions.rejections().onMeshChanged(isInMesh);
+        sessions.set("mesh", registry -> registry.rejections().onMeshChanged(isInMesh));
     }
 
     // ---- settings
@@ -243,7 +247,7 @@ public final class SyncEngine {
      * {@link ReconnectBackoff}.
      */
     public void setRetryIntervalMs(long intervalMs) {
-        sessions.setRetryIntervalMs(intervalMs);
+        sessions.set("retry interval", registry -> registry.setRetryIntervalMs(intervalMs));
     }
 
     /** Sets which collections this database sends to which kind of remote peer. */
@@ -251,7 +255,7 @@ public final class SyncEngine {
         if (!scopes.equals(host.access().scopes())) {
             host.access().restrictTo(scopes);
             host.deliveries().restrictTo(scopes);
-            sessions.all().forEach(Session::onFilterChanged);
+            allSessions().forEach(Session::onFilterChanged);
             status.scheduleRefresh();
             interestListener.run();
         }
@@ -270,11 +274,12 @@ public final class SyncEngine {
                 isSameLogin && login.grant().permissions().equals(before.grant().permissions());
         host.access().setLogin(login);
         if (!login.grant().userId().isEmpty()) {
-            sessions.onLoggedIn(before.grant().userId().isEmpty()
-                    || before.grant().isExpiredAt(host.env().clock().wallMs()));
+            boolean wasLoggedOut = before.grant().userId().isEmpty()
+                    || before.grant().isExpiredAt(host.env().clock().wallMs());
+            sessions.ifCreated(registry -> registry.onLoggedIn(wasLoggedOut));
         }
         if (!isSameCredential || !isSameSigner) {
-            sessions.all().stream()
+            allSessions().stream()
                     .filter(session -> !isSameLogin || !isSameSigner || !session.followsOwnSets())
                     .forEach(session -> session.fail(FaultCode.STOPPING, "the session restarts with a new login"));
         }
@@ -311,7 +316,7 @@ public final class SyncEngine {
     }
 
     private void onPermitAdded() {
-        sessions.all().forEach(Session::onPermitAdded);
+        allSessions().forEach(Session::onPermitAdded);
     }
 
     private KnownPermits permits() {
@@ -323,7 +328,7 @@ public final class SyncEngine {
         Permissions before = host.access().ownPermissions();
         host.access().setOwnPermissions(own);
         if (host.access().login().sets() != null) {
-            sessions.all().forEach(session -> session.onOwnRightsChanged(before));
+            allSessions().forEach(session -> session.onOwnRightsChanged(before));
             status.scheduleRefresh();
         }
     }
@@ -350,24 +355,24 @@ public final class SyncEngine {
     }
 
     public LoginRecorder loginRecorder() {
-        return sessions.loginRecorder();
+        return sessions.get().loginRecorder();
     }
 
     /** Sets where new sessions look up whether the remote peer's grant is revoked. */
     public void setRevocations(Revocation.Lookup revocations) {
-        sessions.setRevocations(revocations);
+        sessions.set("revocations", registry -> registry.setRevocations(revocations));
         permits().setRevocations(revocations);
     }
 
     /** Sets where new sessions look up the sets of the remote peer's login. */
     public void setMemberships(Membership.Lookup memberships) {
-        sessions.setMemberships(memberships);
+        sessions.set("memberships", registry -> registry.setMemberships(memberships));
     }
 
     /** Ends the sessions for whose login the lookup finds a revocation. */
     public void endRevoked(Revocation.Lookup revocations) {
         permits().onRevocationsChanged();
-        sessions.endRevoked(revocations);
+        sessions.ifCreated(registry -> registry.endRevoked(revocations));
     }
 
     /** Sets whether later initial syncs become visible progressively. */
@@ -377,7 +382,7 @@ public final class SyncEngine {
 
     /** Sets the power profile. In the background profile, idle links are probed rarely and together. */
     public void setBackground(boolean isInBackground) {
-        sessions.setBackground(isInBackground);
+        sessions.set("background", registry -> registry.setBackground(isInBackground));
     }
 
     // ---- events
@@ -387,13 +392,13 @@ public final class SyncEngine {
      * link may be dead.
      */
     public void onNetworkChanged() {
-        sessions.onNetworkChanged();
+        sessions.ifCreated(SessionRegistry::onNetworkChanged);
     }
 
     /** Ends all sessions, and admits none until {@link #resumeAfterSalvage}. */
     public void pauseForSalvage() {
-        sessions.pause(Pause.SALVAGE);
-        sessions.all().forEach(Pause.SALVAGE::end);
+        sessions.set(Pause.SALVAGE, registry -> registry.pause(Pause.SALVAGE));
+        allSessions().forEach(Pause.SALVAGE::end);
         host.peers().save(); // the salvage finds the delivered changes by the stored acknowledgements
     }
 
@@ -402,18 +407,18 @@ public final class SyncEngine {
         try (Published salvaged = host.published()) {
             receivers.history().reload(salvaged.image().snapshot());
         }
-        sessions.resume(Pause.SALVAGE);
+        sessions.set(Pause.SALVAGE, registry -> registry.resume(Pause.SALVAGE));
         onStoreIdRenewed();
-        sessions.onNetworkChanged(); // the dialers have backed off meanwhile
+        sessions.ifCreated(SessionRegistry::onNetworkChanged); // the dialers have backed off meanwhile
         status.scheduleRefresh();
     }
 
     /** No session is admitted while the store still shows a former user's work, which the new login must not send. */
     public void setChangingUser(boolean isChanging) {
         if (isChanging) {
-            sessions.pause(Pause.CHANGE_OF_USER);
+            sessions.set(Pause.CHANGE_OF_USER, registry -> registry.pause(Pause.CHANGE_OF_USER));
         } else {
-            sessions.resume(Pause.CHANGE_OF_USER);
+            sessions.set(Pause.CHANGE_OF_USER, registry -> registry.resume(Pause.CHANGE_OF_USER));
         }
     }
 
@@ -423,7 +428,7 @@ public final class SyncEngine {
         host.recentChanges().add(commit);
         host.peers().onCommit(commit);
         status.scheduleRefresh();
-        sessions.dispatcher().onCommit(commit);
+        sessions.ifCreated(registry -> registry.dispatcher().onCommit(commit));
         tombstoneIndexer.onCommit(commit);
         if (commit.evicts()) {
             status.onEviction();
@@ -432,12 +437,12 @@ public final class SyncEngine {
 
     /** Ends all sessions, because a failed read may have made any of them miss a commit or its next step. */
     public void onStoreFailure(IbidException cause) {
-        sessions.all().forEach(session -> sessions.onStoreFailure(session, cause));
+        allSessions().forEach(session -> sessions.get().onStoreFailure(session, cause));
     }
 
     /** Drops all sessions and dials, because a full heap may have left any of them half changed. Idempotent. */
     public void abortSessions() {
-        sessions.abortAll("the heap was full");
+        sessions.ifCreated(registry -> registry.abortAll("the heap was full"));
     }
 
     private void onSubscriptionsChanged() {
@@ -445,7 +450,7 @@ public final class SyncEngine {
             host.deliveries().expectRemotePeer();
         }
         warnOfUnreadableSubscriptions();
-        sessions.all().forEach(Session::onSubscriptionsChanged);
+        allSessions().forEach(Session::onSubscriptionsChanged);
         interestListener.run();
         status.scheduleRefresh();
     }
@@ -456,12 +461,12 @@ public final class SyncEngine {
     }
 
     private void onProgressiveSyncEnded() {
-        sessions.all().forEach(Session::onProgressiveSyncEnded);
+        allSessions().forEach(Session::onProgressiveSyncEnded);
         status.scheduleRefresh();
     }
 
     private void onStoreIdRenewed() {
-        sessions.all()
+        allSessions()
                 .forEach(session ->
                         session.fail(FaultCode.BUSY, "this store has a new id, so the session must restart"));
         receivers.onStoreRenewed();
@@ -472,30 +477,59 @@ public final class SyncEngine {
     }
 
     private boolean isConnected(PeerKey peer) {
-        return sessions.with(peer).stream().anyMatch(Session::isOpen);
+        return sessionsWith(peer).stream().anyMatch(Session::isOpen);
+    }
+
+    private List<Session> allSessions() {
+        return sessions.read(SessionRegistry::all, List.of());
+    }
+
+    private List<Session> sessionsWith(PeerKey peer) {
+        return sessions.read(registry -> registry.with(peer), List.of());
+    }
+
+    private final class StatusOfSessions implements SyncStatus.Connections {
+        @Override
+        public boolean isRunning() {
+            return sessions.read(SessionRegistry::isRunning, false);
+        }
+
+        @Override
+        public List<Session> with(PeerKey peer) {
+            return sessionsWith(peer);
+        }
+
+        @Override
+        public List<AddressStatus> addresses() {
+            return sessions.read(SessionRegistry::addresses, List.of());
+        }
     }
 
     private Writer intercepted(Writer writer) {
-        return sessions.interceptor().wrap(writer);
+        return interceptor.wrap(writer);
     }
 
     // ---- housekeeping
 
     /** Returns which tombstones the remote peers no longer need, as of now. */
     public Reaper.Guard purgeHorizon() {
-        return host.peers().purgeHorizon(sessions.deliveredUpTo(), host.access().scopes(), host.deliveries()::endsHere);
+        return host.peers()
+                .purgeHorizon(
+                        sessions.read(SessionRegistry::deliveredUpTo, Long.MAX_VALUE),
+                        host.access().scopes(),
+                        host.deliveries()::endsHere);
     }
 
     /** Expires the remote peers that have had no session for so long. */
     public void expirePeers(long retentionMs) {
-        sessions.markPeersSeen();
+        sessions.ifCreated(SessionRegistry::markPeersSeen);
         host.peers().expire(retentionMs, host.deliveries()::dropAcknowledgement);
         host.deliveries().expire(retentionMs);
     }
 
     /** Brings {@link PeerProgress#lastSeenMs} up to date for the connected peers. */
     public void markPeersSeen() {
-        sessions.markPeersSeen();
+        sessions.ifCreated(SessionRegistry::markPeersSeen);
     }
 
     /**
@@ -507,7 +541,7 @@ public final class SyncEngine {
         if (peer == null) {
             return true;
         }
-        if (!sessions.with(key).isEmpty() || receivers.isApplying(peer.storeId())) {
+        if (!sessionsWith(key).isEmpty() || receivers.isApplying(peer.storeId())) {
             return false;
         }
         receivers.onStoreGone(peer.storeId());
@@ -557,18 +591,18 @@ public final class SyncEngine {
 
     /** Returns how often a session was given a commit, since the database was opened. */
     public long commitDeliveries() {
-        return sessions.dispatcher().deliveries();
+        return sessions.get().dispatcher().deliveries();
     }
 
     /** Returns how many subscriptions were candidates for a changed document, since the database was opened. */
     public long commitCandidates() {
-        return sessions.dispatcher().candidates();
+        return sessions.get().dispatcher().candidates();
     }
 
     /** Visits every session. */
     public SyncFacts facts() {
         List<SyncFacts.Neighbour> neighbours = new ArrayList<>();
-        for (Session session : sessions.all()) {
+        for (Session session : allSessions()) {
             RemotePeer remote = session.remote();
             if (remote != null && session.isOpen() && session.wasEstablished()) {
                 neighbours.add(SyncFacts.Neighbour.of(remote, session));
@@ -579,19 +613,19 @@ public final class SyncEngine {
                 host.access().login().grant(),
                 host.access().ownPermissions(),
                 host.access().login().sets(),
-                sessions.rightsInquiry().areOwnRightsOutdated(),
+                sessions.get().rightsInquiry().areOwnRightsOutdated(),
                 host.access().scopes(),
                 host.subscriptions().queries(),
                 List.copyOf(neighbours),
-                sessions.addresses(),
-                sessions.rejections().list());
+                sessions.get().addresses(),
+                sessions.get().rejections().list());
     }
 
     /** Returns one line for each session, and one for each known remote peer without a session. For diagnosis. */
     public List<String> describe() {
-        List<Session> all = sessions.all();
+        List<Session> all = allSessions();
         Stream<PeerProgress> absent = host.peers().all().stream()
-                .filter(peer -> sessions.with(peer.key()).isEmpty());
+                .filter(peer -> sessionsWith(peer.key()).isEmpty());
         return Stream.concat(all.stream().map(Session::toString), absent.map(peer -> "no session: " + peer))
                 .toList();
     }

@@ -211,7 +211,7 @@ public final class OpenDatabase implements AutoCloseable {
                     attachments,
                     directory.deviceKey().peerKey());
             this.remoteQueries = new RemoteQueryClient(database, loop, statements, options.server());
-            database.routedQueries().start(transport.tunnelSecurity());
+            database.secureTunnelsWith(transport.tunnelSecurity());
 
             database.store().register(supportBundles);
             if (options.server()) {

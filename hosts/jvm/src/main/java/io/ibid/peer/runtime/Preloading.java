@@ -9,6 +9,7 @@ import io.ibid.core.query.preparation.SelectPlanner;
 import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.query.syntax.Printer;
 import io.ibid.core.store.change.Apply;
+import io.ibid.core.sync.connection.SessionRegistry;
 import io.ibid.core.sync.receive.Receiver;
 import io.ibid.core.sync.send.Sender;
 import io.ibid.core.sync.session.Session;
@@ -108,7 +109,13 @@ public final class Preloading {
             LOG.debug("Preloading the cryptography failed: {}", e.toString());
         }
         return load(
-                List.of(Session.class, Sender.class, Receiver.class, LaneWriter.class, Apply.class),
+                List.of(
+                        SessionRegistry.class,
+                        Session.class,
+                        Sender.class,
+                        Receiver.class,
+                        LaneWriter.class,
+                        Apply.class),
                 SYNC_PACKAGES,
                 Preloading::fieldTypes);
     }

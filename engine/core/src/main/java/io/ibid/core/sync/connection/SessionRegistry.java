@@ -29,7 +29,6 @@ import io.ibid.core.sync.session.RightsInquiry;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.session.SessionHost;
 import io.ibid.core.sync.status.AddressStatus;
-import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.sync.wire.BasePool;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.LinkTerms.Origin;
@@ -51,7 +50,7 @@ import org.slf4j.Logger;
  * its end, and reports each step to the session's {@link Dialer} and to the remote peer's {@link PeerProgress}. Loop
  * only.
  */
-public final class SessionRegistry implements SessionHost, SyncStatus.Connections {
+public final class SessionRegistry implements SessionHost {
     private static final Logger log = Logs.of(SessionRegistry.class);
 
     private static final long UNREADABLE_RETRY_MS = 10_000;
@@ -541,17 +540,14 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
     }
 
     /** Returns a copy of the sessions with this remote peer, oldest first. */
-    @Override
     public List<Session> with(PeerKey peer) {
         return List.copyOf(sessionsByPeer.getOrDefault(peer, List.of()));
     }
 
-    @Override
     public boolean isRunning() {
         return isRunning;
     }
 
-    @Override
     public List<AddressStatus> addresses() {
         return isRunning ? dialers.values().stream().map(Dialer::status).toList() : List.of();
     }
