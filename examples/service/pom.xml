@@ -87,8 +87,8 @@
                 <configuration>
                   <executable>${java.home}/bin/java</executable>
                   <commandlineArgs>
-                    -XX:AOTCacheOutput=target/app.aot -Dspring.context.exit=onRefresh -jar target/app/ibid-tasks.jar
-                    --ibid.directory=target/training --ibid.sync.auto-start=false
+                    -XX:AOTCacheOutput=target/app.aot -Dspring.context.exit=onRefresh -cp target/app/ibid-tasks.jar service.CacheTraining
+                    --ibid.directory=target/training/service --ibid.sync.auto-start=false
                   </commandlineArgs>
                   <outputFile>${project.build.directory}/class-cache.log</outputFile>
                 </configuration>

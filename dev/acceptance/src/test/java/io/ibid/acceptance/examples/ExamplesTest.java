@@ -233,7 +233,7 @@ class ExamplesTest {
             List<Path> sources = files.filter(file -> file.toString().endsWith(".java"))
                     .filter(file -> !file.toString().contains("/src/test/"))
                     .toList();
-            assertThat(sources).hasSize(14).allSatisfy(source -> {
+            assertThat(sources).hasSize(18).allSatisfy(source -> {
                 assertThat(lines(source)).isLessThan(LINES_MAX);
                 assertThat(list).contains("(" + EXAMPLES.relativize(source).getName(0) + "/README.md)");
             });

@@ -10,10 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The JDK's class cache for an {@link App}, from a run as short as that of the Java template. */
+/** The JDK's class cache for an {@link App}, from a run of the same size as that of the templates' {@code SyncTraining}. */
 final class TrainedCache {
     private static final boolean HAS_AOT_CACHE = Runtime.version().feature() >= 25;
-    private static final int DOCUMENTS = 200;
+    private static final int DOCUMENTS = 5_000;
+    private static final int UPDATES = 200;
 
     private TrainedCache() {}
 
@@ -25,8 +26,8 @@ final class TrainedCache {
         // Nobody reads the JVM's warnings about classes that it skips, so they could fill its stdout.
         try (AppPair pair = new AppPair(loaded, List.of(output, "-Xlog:disable"));
                 AppProcess next = new AppProcess(settings.folder().resolve("next"), loaded.store(), List.of())) {
-            var unused = pair.firstSync(DOCUMENTS);
-            for (String id : Documents.loadedIds(DOCUMENTS)) {
+            pair.firstSync(DOCUMENTS);
+            for (String id : Documents.loadedIds(UPDATES)) {
                 pair.receiver().call("update", id);
             }
             int port = ChildProgram.freePort();
