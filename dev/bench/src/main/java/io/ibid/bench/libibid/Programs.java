@@ -89,7 +89,7 @@ public final class Programs {
     }
 
     /** Returns a command that finds the library, and keeps off the LAN and the radios. */
-    public ProcessBuilder withLibrary(String... command) throws IOException, InterruptedException {
+    ProcessBuilder withLibrary(String... command) throws IOException, InterruptedException {
         Path lib = library().resolve("lib");
         ProcessBuilder builder = new ProcessBuilder(command);
         Map<String, String> environment = builder.environment();
@@ -97,6 +97,18 @@ public final class Programs {
         prepend(environment, "LD_LIBRARY_PATH", lib);
         environment.put("IBID_LAN_INTERFACES", "none");
         environment.put("IBID_BLUETOOTH_ADAPTER", "none");
+        return builder;
+    }
+
+    /** Returns the command of a Python script that can import the checkout's SDK. */
+    public ProcessBuilder python(Path script, String argument) throws IOException, InterruptedException {
+        Path packages = cache("python");
+        if (Files.notExists(packages.resolve("cbor2"))) {
+            run(new ProcessBuilder("python3", "-m", "pip", "install", "--quiet", "--target", packages + "", "cbor2"));
+        }
+        ProcessBuilder builder = withLibrary("python3", script.toString(), argument);
+        prepend(builder.environment(), "PYTHONPATH", packages);
+        prepend(builder.environment(), "PYTHONPATH", checkout().resolve("sdks/python/src"));
         return builder;
     }
 

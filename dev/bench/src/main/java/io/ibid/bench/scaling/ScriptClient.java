@@ -6,7 +6,6 @@ import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.ChildProgram;
 import io.ibid.bench.libibid.Programs;
 import io.ibid.bench.web.NpmProject;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -29,12 +28,8 @@ final class ScriptClient implements StatementClient {
     }
 
     static ScriptClient ofPython(Programs programs, Path folder) throws IOException, InterruptedException {
-        Path checkout = Programs.checkout();
-        ProcessBuilder command =
-                programs.withLibrary("python3", checkout.resolve("dev/bench/scaling/client.py") + "", folder + "");
-        command.environment()
-                .merge("PYTHONPATH", checkout + "/sdks/python/src", (given, ours) -> ours + File.pathSeparator + given);
-        return new ScriptClient(command);
+        Path script = Programs.checkout().resolve("dev/bench/scaling/client.py");
+        return new ScriptClient(programs.python(script, folder.toString()));
     }
 
     @Override

@@ -31,8 +31,8 @@ final class ScalingBenchmarkTest {
 
     /** These commands read no documents, run until they are stopped, or need a further service. */
     private static final String UNMEASURED_COMMANDS = """
-            authority classpath completion connectors databases decrypt demo docs example hold install kafka keygen new \
-            package peer permissions serve shell undo""";
+            classpath completion decrypt demo docs example install kafka keygen new package peer permissions \
+            serve shell undo""";
 
     @TempDir
     private Path folder;
