@@ -26,8 +26,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
             paramLabel = "NAME",
-            description =
-                    "Benchmarks (store/open) or groups of them (store). Default: all but scaling, search, web, native and cold/cached-10k, which need more than a JDK.")
+            description = "Benchmarks (store/disk) or groups of them (store). Default: all that need only a JDK.")
     private List<String> names = List.of();
 
     @Mixin

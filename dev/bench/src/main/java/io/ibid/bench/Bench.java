@@ -42,6 +42,9 @@ public final class Bench {
     /** For rounds that start and load whole processes. */
     private static final int FEW_ROUNDS = 3;
 
+    /** A start is short, and varies much. */
+    private static final int START_ROUNDS = 15;
+
     private static final int TRIAL_DIVISOR = 50;
 
     private Bench() {}
@@ -49,7 +52,7 @@ public final class Bench {
     /**
      * The benchmarks to run, and the form of the output.
      *
-     * @param names rows ({@code store/open}) or suites ({@code store}); empty for all
+     * @param names rows ({@code store/disk}) or suites ({@code store}); empty for all
      * @param json whether to print one JSON object per line instead of a table
      * @param large whether to use the large sizes
      * @param rounds the measured rounds of each row, at least 5
@@ -87,7 +90,6 @@ public final class Bench {
         rows.addAll(CustodyCostBenchmark.all());
         rows.addAll(QueryBenchmarks.all());
         rows.addAll(StoreBenchmarks.underSchema());
-        rows.add(QueryBenchmarks.underSchema(1));
         rows.addAll(SearchBenchmarks.all(1));
         rows.add(new ScalingBenchmark(List.of(ScalingBenchmark.NAME)));
         rows.addAll(ColdBenchmarks.all());
@@ -127,6 +129,12 @@ public final class Bench {
             return NativeBenchmarks.all(divisor).stream()
                     .map(row -> Step.unwarmed(row, Settings.ROUNDS_MIN))
                     .toList();
+        }
+        if (page.contains("| `cold/first-row`")) {
+            List<Benchmark> cold = ColdBenchmarks.all(divisor);
+            return List.of(
+                    Step.unwarmed(find(cold, "cold/first-row"), START_ROUNDS),
+                    Step.unwarmed(find(cold, "cold/peers"), Settings.ROUNDS_MIN));
         }
         if (page.contains("| `radio/")) {
             return RadioBenchmarks.all(divisor).stream()

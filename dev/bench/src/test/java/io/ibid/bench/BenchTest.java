@@ -16,23 +16,19 @@ final class BenchTest {
                 .contains(
                         "store/insert-100",
                         "store/insert-1",
-                        "store/insert-1-8threads",
                         "store/update-8threads",
-                        "store/select-by-id",
-                        "store/open",
-                        "store/open-server");
+                        "store/delete-100",
+                        "store/disk");
         assertThat(Bench.named(List.of("query")).stream().map(Benchmark::name))
                 .containsExactly(
                         "query/by-id",
                         "query/index-equality-1pct",
-                        "query/index-covering-1pct",
                         "query/index-range-order-limit20",
                         "query/scan-filter-2-nested",
                         "query/group-3-aggregates",
                         "query/join-1000-by-index",
                         "query/update-by-index",
                         "query/insert-1000",
-                        "query/parse",
                         "query/after-deletions",
                         "query/beyond-cache");
         assertThat(Bench.named(List.of("store/insert-1")).stream().map(Benchmark::name))

@@ -127,7 +127,7 @@ final class PageTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "-native", "-radio", "-search", "-sharing", "-web"})
+    @ValueSource(strings = {"", "-native", "-radio", "-search", "-sharing", "-start", "-web"})
     void a_page_leaves_goals_to_the_output(String suffix) throws IOException {
         assertThat(Files.readAllLines(Path.of("../../docs/performance" + suffix + ".md")))
                 .noneMatch(line -> line.contains("goal"));

@@ -2,7 +2,6 @@ package io.ibid.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.bench.query.QueryBenchmarks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,15 +14,6 @@ import org.junit.jupiter.api.io.TempDir;
 class SchemaBenchmarksTest {
     @TempDir
     Path folder;
-
-    @Test
-    void every_query_is_compared() throws IOException, InterruptedException {
-        assertThat(QueryBenchmarks.underSchema(100).run(Settings.trial(folder)))
-                .allMatch(line -> line.ratio() > 0)
-                .map(Measurement::bench)
-                .hasSize(9)
-                .contains("schema/index-covering-1pct");
-    }
 
     @Test
     void a_row_of_the_store_is_compared() throws IOException, InterruptedException {

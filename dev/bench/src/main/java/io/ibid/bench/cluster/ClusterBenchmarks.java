@@ -14,10 +14,7 @@ public final class ClusterBenchmarks {
 
     public static List<Benchmark> all() {
         return List.of(
-                new Row("cluster/writes", ClusterWrites::measure),
-                new Row("cluster/failover", Failover::measure),
-                new Row("cluster/catch-up", CatchUp::measure),
-                new Row("cluster/feed", FeedDelivery::measure));
+                new Row("cluster/writes", ClusterWrites::measure), new Row("cluster/failover", Failover::measure));
     }
 
     @FunctionalInterface

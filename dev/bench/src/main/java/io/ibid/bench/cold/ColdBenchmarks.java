@@ -23,8 +23,6 @@ public final class ColdBenchmarks {
                 FirstSyncBenchmark.withSmallHeap("cold/small-heap", 100_000 / divisor),
                 new WriteWaitBenchmark("cold/write-wait", 100_000 / divisor),
                 new UpdateBenchmark("cold/update", 10_000 / divisor, 300 / divisor),
-                new MemoryBenchmark("cold/memory", 100_000 / divisor),
-                new GrowthBenchmark("cold/growth", 10_000 / divisor),
                 new WakeUpBenchmark("cold/wake-ups"));
     }
 }

@@ -21,8 +21,6 @@ import java.util.function.ToDoubleFunction;
  * {@code -cached} start from a class cache, as the templates do. No side encrypts.
  */
 record PeersBenchmark(String name, int documents, int updates) implements Benchmark {
-    private static final int ROUNDS_MAX = 3;
-
     /** The references need Node. */
     @Override
     public boolean runsByDefault() {
@@ -36,7 +34,7 @@ record PeersBenchmark(String name, int documents, int updates) implements Benchm
         List<SyncTimes> plain = new ArrayList<>();
         List<SyncTimes> cached = new ArrayList<>();
         Map<Product, List<SyncTimes>> others = new EnumMap<>(Product.class);
-        for (int round = 0; round < Math.min(ROUNDS_MAX, settings.rounds()); round++) {
+        for (int round = 0; round < settings.rounds(); round++) {
             plain.add(measure(settings, List.of()));
             cached.add(measure(settings, cacheOptions));
             for (Product product : Product.references()) {

@@ -3,7 +3,6 @@ package io.ibid.bench.postgres;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Better;
-import io.ibid.bench.Figure;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
@@ -20,7 +19,6 @@ import io.ibid.testbed.Fields;
 import io.ibid.testbed.LocalCluster;
 import io.ibid.testbed.LocalPostgres;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -43,9 +41,7 @@ public final class PostgresBenchmarks {
         return List.of(
                 new Row("postgres/pull", 20_000 / divisor, PostgresBenchmarks::pull),
                 new Row("postgres/push", 10_000 / divisor, PostgresBenchmarks::push),
-                new Row("postgres/latency", COMMITS_PER_ROUND, PostgresBenchmarks::latency),
-                new Row("postgres/transaction", 100_000 / divisor, PostgresBenchmarks::transaction),
-                new Row("postgres/first-copy", 1_000_000 / divisor, PostgresBenchmarks::firstCopy));
+                new Row("postgres/latency", COMMITS_PER_ROUND, PostgresBenchmarks::latency));
     }
 
     /** From the first of many small transactions until the last row is durable in Ibid. */
@@ -112,44 +108,6 @@ public final class PostgresBenchmarks {
                     settings, row.size, Better.LOWER, List.of(toObserver, slice -> 1e3 * decoded.pull(1, 1)));
             return List.of(rounds.bounded(row.name, DECODER, 1, "ms", Better.LOWER, LATENCY_GOAL_MS));
         }
-    }
-
-    /** One transaction. One of a tenth comes first, whose rate is no higher if the time is linear. */
-    private static List<Measurement> transaction(Row row, LocalPostgres postgres, Settings settings)
-            throws IOException, InterruptedException {
-        try (Connected ibid = new Connected(postgres, settings, "large");
-                Decoded decoded = new Decoded(postgres)) {
-            ibid.connect();
-            ibid.pull(row.size / 10, ROWS_PER_TRANSACTION);
-            List<Measurement> lines = new ArrayList<>();
-            for (int rows : List.of(row.size / 10, row.size)) {
-                lines.add(rate(row, rows, ibid.pull(rows, rows), DECODER, decoded.pull(rows, rows)));
-            }
-            ibid.verify();
-            return lines;
-        }
-    }
-
-    /** The first copy into a new server, and before it one of a tenth of the size. */
-    private static List<Measurement> firstCopy(Row row, LocalPostgres postgres, Settings settings)
-            throws IOException, InterruptedException {
-        List<Measurement> lines = new ArrayList<>();
-        for (int rows : List.of(row.size / 10, row.size)) {
-            try (Connected ibid = new Connected(postgres, settings, "copied" + rows)) {
-                ibid.items.generate(rows, rows);
-                long startNs = System.nanoTime();
-                postgres.sql(ibid.items.database, "\\copy items TO '/dev/null'");
-                double copySeconds = secondsSince(startNs);
-                lines.add(rate(row, rows, ibid.connect(), "copy-to-stdout", copySeconds));
-                ibid.verify();
-            }
-        }
-        return lines;
-    }
-
-    private static Measurement rate(Row row, int rows, double seconds, String reference, double referenceSeconds) {
-        String name = row.name + "-" + rows;
-        return Figure.of(name, reference, List.of(rows / seconds), rows / referenceSeconds, RATE, Better.HIGHER, null);
     }
 
     static double secondsSince(long startNs) {

@@ -16,7 +16,6 @@ public final class QueryBenchmarks {
 
     public static List<Benchmark> all() {
         List<Benchmark> rows = new ArrayList<>(statements());
-        rows.add(new ParseBenchmark("query/parse"));
         rows.add(new AfterDeletionsBenchmark("query/after-deletions", 200_000));
         rows.add(beyondCache(
                 DOCUMENTS, statements().stream().map(Benchmark::name).toList()));
@@ -31,11 +30,6 @@ public final class QueryBenchmarks {
     /** Returns a benchmark of the named statements on stores that are loaded once. */
     public static Benchmark together(int documents, List<String> names) {
         return new Together("query", documents, statements(names));
-    }
-
-    /** Returns a benchmark of all statements with and without a schema. */
-    public static Benchmark underSchema(int divisor) {
-        return new SchemaQueryBenchmark("schema/queries", DOCUMENTS / divisor);
     }
 
     private record Together(String name, int documents, List<QueryBenchmark> rows) implements Benchmark {
@@ -54,7 +48,6 @@ public final class QueryBenchmarks {
         return List.of(
                 row("query/by-id", 4, ids -> QueryWork.byId(ids, 4_000), 0.7),
                 row("query/index-equality-1pct", 4, ids -> QueryWork.equal(5), 0.5),
-                row("query/index-covering-1pct", 4, ids -> QueryWork.covered(30), 0.8),
                 row("query/index-range-order-limit20", 4, ids -> QueryWork.cheapest(400), 0.8),
                 row("query/scan-filter-2-nested", 2, ids -> QueryWork.filtered(1), 1.0),
                 row("query/group-3-aggregates", 2, ids -> QueryWork.grouped(1), 1.0),

@@ -82,14 +82,6 @@ record QueryWork(String unit, boolean writes, Slices slices) {
         });
     }
 
-    static QueryWork covered(int count) {
-        return reading(count, random -> {
-            int quantity = random.nextInt(QUANTITIES);
-            int rating = random.nextInt(RATINGS);
-            return side -> side.covered(quantity, rating);
-        });
-    }
-
     static QueryWork cheapest(int count) {
         return reading(count, random -> {
             double price = random.nextInt(PRICES) / 100.0;

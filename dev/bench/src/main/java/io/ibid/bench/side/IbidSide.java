@@ -101,14 +101,6 @@ public final class IbidSide implements QuerySide {
     }
 
     @Override
-    public long covered(int quantity, int rating) {
-        return sum(
-                "SELECT _id, price" + OF_QUANTITY,
-                ofQuantity(quantity, rating),
-                row -> text(row, "_id").hashCode() + QuerySide.cents(number(row, "price")));
-    }
-
-    @Override
     public long cheapest(double price) {
         return sum(
                 "SELECT * FROM orders WHERE price >= :price ORDER BY price LIMIT 20",

@@ -16,9 +16,6 @@ public interface QuerySide extends StoreSide {
     /** Reads the whole documents of one quantity and rating, about a hundredth of all. */
     long equal(int quantity, int rating);
 
-    /** Reads the ids and prices of one quantity and rating, which the index covers. */
-    long covered(int quantity, int rating);
-
     /** Reads the 20 cheapest whole documents from the given price upwards. */
     long cheapest(double price);
 

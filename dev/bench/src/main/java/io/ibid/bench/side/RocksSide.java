@@ -203,8 +203,7 @@ public final class RocksSide implements QuerySide {
         return of(quantity, rating).stream().mapToLong(this::byId).sum();
     }
 
-    @Override
-    public long covered(int quantity, int rating) {
+    private long covered(int quantity, int rating) {
         return scan("X0" + String.format("%03d", quantity * 10 + rating));
     }
 

@@ -61,7 +61,6 @@ public final class SqliteSide implements QuerySide {
     private final PreparedStatement deleteById;
     private final PreparedStatement byId;
     private final PreparedStatement equal;
-    private final PreparedStatement covered;
     private final PreparedStatement cheapest;
     private final PreparedStatement filtered;
     private final PreparedStatement grouped;
@@ -93,7 +92,6 @@ public final class SqliteSide implements QuerySide {
             deleteById = connection.prepareStatement("DELETE FROM orders WHERE id = ?");
             byId = connection.prepareStatement(whole + " FROM orders WHERE id = ?");
             equal = connection.prepareStatement(whole + OF_QUANTITY);
-            covered = connection.prepareStatement("SELECT id, " + PRICE + OF_QUANTITY);
             cheapest = connection.prepareStatement(
                     whole + " FROM orders WHERE " + PRICE + " >= ? ORDER BY " + PRICE + " LIMIT 20");
             filtered = connection.prepareStatement("SELECT id FROM orders"
@@ -173,7 +171,7 @@ public final class SqliteSide implements QuerySide {
         return fields;
     }
 
-    /** Creates the indexes. The first includes the id, so that it covers {@link #covered}, as Ibid's does. */
+    /** Creates the indexes. The first includes the id, so that it covers the left side of {@link #joined}, as Ibid's does. */
     @Override
     public void index() {
         try {
@@ -194,14 +192,6 @@ public final class SqliteSide implements QuerySide {
     @Override
     public long equal(int quantity, int rating) {
         return sum(equal, ofQuantity(quantity, rating), SqliteSide::document);
-    }
-
-    @Override
-    public long covered(int quantity, int rating) {
-        return sum(
-                covered,
-                ofQuantity(quantity, rating),
-                row -> row.getString(1).hashCode() + QuerySide.cents(row.getDouble(2)));
     }
 
     @Override
@@ -319,17 +309,6 @@ public final class SqliteSide implements QuerySide {
             throw failure(cause);
         }
         return plan.toString();
-    }
-
-    /** Prepares a statement anew; returns the nanoseconds that it took. */
-    public long prepareNanos(String statement) {
-        long start = System.nanoTime();
-        try (PreparedStatement prepared = connection.prepareStatement(statement)) {
-            long nanos = System.nanoTime() - start;
-            return prepared.isClosed() ? 0 : nanos;
-        } catch (SQLException cause) {
-            throw failure(cause);
-        }
     }
 
     /** Reads the settings back. The rows of {@code store} also check that a commit takes as long as the disk does. */

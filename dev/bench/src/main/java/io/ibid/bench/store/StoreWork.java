@@ -25,11 +25,6 @@ sealed interface StoreWork {
 
     int threads();
 
-    /** Returns whether each operation waits for the disk. */
-    default boolean writes() {
-        return true;
-    }
-
     /** Returns the number of documents in one transaction. */
     default int commitDocuments() {
         return 1;
@@ -116,37 +111,6 @@ sealed interface StoreWork {
                 for (int i = 0; i < transactions; i++) {
                     side.delete(
                             Stream.generate(ids::remove).limit(documentsEach).toList());
-                }
-            });
-        }
-    }
-
-    /** Reads whole documents by id. */
-    record Select(int threads, List<String> ids, int reads) implements StoreWork {
-        Select(int threads, int loaded, int reads) {
-            this(threads, Documents.loadedIds(loaded), reads);
-        }
-
-        @Override
-        public int loaded() {
-            return ids.size();
-        }
-
-        @Override
-        public boolean writes() {
-            return false;
-        }
-
-        @Override
-        public double measure(StoreSide side, int slice) throws InterruptedException {
-            return perSecond(reads, threads, thread -> {
-                Random random = new Random(slice * 100L + thread);
-                for (int i = thread; i < reads; i += threads) {
-                    int fields = side.select(ids.get(random.nextInt(ids.size())));
-                    if (fields != Documents.FIELDS) {
-                        throw new BenchmarkFailure(
-                                "a document had " + fields + " fields instead of " + Documents.FIELDS);
-                    }
                 }
             });
         }

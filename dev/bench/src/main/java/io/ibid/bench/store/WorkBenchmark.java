@@ -30,11 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 record WorkBenchmark(
         String name,
-        Profile profile,
         Function<Settings, StoreWork> work,
         @Nullable Double sqliteGoal,
-        @Nullable Double rocksGoal)
-        implements Benchmark {
+        @Nullable Double rocksGoal) implements Benchmark {
 
     static final String UNIT = "docs/s";
     private static final int SQLITE_FRAME_BYTES = 4096 + 24;
@@ -52,10 +50,10 @@ record WorkBenchmark(
         try (Resources ours = new Resources();
                 SqliteSide rowid = new SqliteSide(folder.resolve("sqlite-rowid"), SqliteSide.Layout.TEXT);
                 SqliteSide tree = new SqliteSide(folder.resolve("sqlite-tree"), SqliteSide.Layout.TEXT_WITHOUT_ROWID);
-                RocksSide rocks = new RocksSide(folder.resolve("rocksdb"), profile, sizes, false)) {
+                RocksSide rocks = new RocksSide(folder.resolve("rocksdb"), Profile.SMALL, sizes, false)) {
             List<StoreSide> sides = new ArrayList<>();
             for (StoreVariant store : settings.stores()) {
-                sides.add(ours.add(new IbidSide(folder.resolve(store.name("ours")), profile, store)));
+                sides.add(ours.add(new IbidSide(folder.resolve(store.name("ours")), Profile.SMALL, store)));
             }
             sides.addAll(List.of(rowid, tree, rocks));
             List<Rounds.Side> turns = new ArrayList<>();
@@ -65,9 +63,9 @@ record WorkBenchmark(
                 turns.add(slice -> {
                     double value = job.measure(side, slice);
                     side.checkDurability(job.threads());
-                    if (side == rowid && job.writes()) {
+                    if (side == rowid) {
                         rowidFloor.compare(() -> rowid.insertTimed(probes.next(job.commitDocuments())));
-                    } else if (side == tree && job.writes()) {
+                    } else if (side == tree) {
                         treeFloor.compare(() -> tree.insertTimed(probes.next(job.commitDocuments())));
                     }
                     return value;
@@ -75,9 +73,7 @@ record WorkBenchmark(
             }
             Rounds rounds = Rounds.takeOnStores(settings, SLICES, Better.HIGHER, turns);
             int better = rounds.best(Better.HIGHER, sides.indexOf(rowid), sides.indexOf(tree));
-            if (job.writes()) {
-                (better == sides.indexOf(rowid) ? rowidFloor : treeFloor).check("SQLite");
-            }
+            (better == sides.indexOf(rowid) ? rowidFloor : treeFloor).check("SQLite");
             List<Measurement> lines = new ArrayList<>();
             lines.add(rounds.compare(name, "sqlite", better, UNIT, Better.HIGHER, sqliteGoal));
             lines.add(rounds.compare(name, "rocksdb", sides.indexOf(rocks), UNIT, Better.HIGHER, rocksGoal));

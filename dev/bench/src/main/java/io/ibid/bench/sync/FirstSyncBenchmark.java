@@ -11,17 +11,13 @@ import io.ibid.bench.side.PutSizes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long an empty peer takes to receive all documents of a server, from dialing until they are durable and
  * visible as one unit. The reference sends the same documents through a plain socket into plain RocksDB. A further run
  * through a {@link Tap} counts the bytes.
- *
- * @param goal documents per second, or null if there is no goal
  */
-record FirstSyncBenchmark(
-        String name, int documents, @Nullable Double goal) implements Benchmark {
+record FirstSyncBenchmark(String name, int documents) implements Benchmark {
 
     private static final double BYTES_GOAL = 0.6;
     private static final long QUIET_MS = 1_000;
@@ -42,9 +38,7 @@ record FirstSyncBenchmark(
                             slice -> ours(receiver, folder.resolve("ours"), sender.address()),
                             slice -> raw(receiver, folder.resolve("raw"), made, sizes)));
             sender.checkDurability();
-            Measurement speed = goal == null
-                    ? rounds.compare(name, "socket+rocksdb", 1, "docs/s", Better.HIGHER, null)
-                    : rounds.bounded(name, "socket+rocksdb", 1, "docs/s", Better.HIGHER, goal);
+            Measurement speed = rounds.compare(name, "socket+rocksdb", 1, "docs/s", Better.HIGHER, null);
             return List.of(speed, bytes(receiver, folder.resolve("tapped"), sender));
         }
     }

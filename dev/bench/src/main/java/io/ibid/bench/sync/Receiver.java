@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class Receiver {
 
     private static final String ALL = "SELECT * FROM orders";
-    private static final String COUNT = "SELECT COUNT(*) AS n FROM ";
+    private static final String COUNT = "SELECT COUNT(*) AS n FROM orders";
     private static final String ONE = "SELECT counter FROM orders WHERE _id = :id";
     private static final long WAIT_NS = 120_000_000_000L;
 
@@ -35,7 +35,6 @@ final class Receiver {
     private final List<AutoCloseable> open = new ArrayList<>();
     private @Nullable OpenDatabase database;
     private String address = "";
-    private String collection = "";
     private long syncsBefore;
 
     /** The newest commit id is no count, because a backfill skips ids. */
@@ -67,7 +66,6 @@ final class Receiver {
         return switch (command) {
             case "clock" -> "ok " + System.nanoTime();
             case "open" -> open(Path.of(arguments[0]), arguments[1]);
-            case "till" -> openTill(Path.of(arguments[0]), arguments[1], CatalogueBenchmark.Till.valueOf(arguments[2]));
             case "start" -> start();
             case "sync" -> sync(Integer.parseInt(arguments[0]));
             case "stop" -> stop();
@@ -91,31 +89,15 @@ final class Receiver {
     }
 
     private String open(Path folder, String sender) throws Exception {
-        collection = "orders";
-        return open(
-                StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(folder, Sender.DATABASE)), sender, ALL, List.of());
-    }
-
-    private String openTill(Path folder, String sender, CatalogueBenchmark.Till till) throws Exception {
-        collection = till.collection();
-        DatabaseOptions options = StoreVariant.ENCRYPTED.chosenIn(DatabaseOptions.peer(folder, Sender.DATABASE));
-        return open(options, sender, till.subscription(), till.indexStatements());
-    }
-
-    private String open(DatabaseOptions options, String sender, String subscription, List<String> statements)
-            throws Exception {
         close();
-        OpenDatabase opened = OpenDatabase.open(options);
+        OpenDatabase opened =
+                OpenDatabase.open(StoreVariant.ROCKSDB.chosenIn(DatabaseOptions.peer(folder, Sender.DATABASE)));
         database = opened;
         syncsBefore = opened.syncs();
         commits.set(0);
         opened.loop().execute(() -> opened.engine().database().listen(commit -> commits.incrementAndGet()));
         address = sender;
-        for (String statement : statements) {
-            opened.execute(statement, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
-                    .close();
-        }
-        open.add(opened.subscribe(subscription, Value.Struct.EMPTY));
+        open.add(opened.subscribe(ALL, Value.Struct.EMPTY));
         return "ok";
     }
 
@@ -152,8 +134,7 @@ final class Receiver {
     }
 
     private long count() {
-        try (Execution execution =
-                database().execute(COUNT + collection, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
+        try (Execution execution = database().execute(COUNT, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
             ResultRow row = execution.next();
             return row != null && row.value().get("n") instanceof Value.Int n ? n.value() : -1;
         }

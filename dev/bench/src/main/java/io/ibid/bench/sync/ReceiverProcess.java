@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The parent's handle on a {@link Receiver}, which usually has 256 MiB of heap. Confined to one thread. */
+/** The parent's handle on a {@link Receiver}, which has 256 MiB of heap. Confined to one thread. */
 final class ReceiverProcess implements AutoCloseable {
 
     private static final String HEAP = "-Xmx256m";
@@ -17,12 +17,7 @@ final class ReceiverProcess implements AutoCloseable {
     private final ChildJvm jvm;
 
     ReceiverProcess() throws IOException {
-        this(HEAP);
-    }
-
-    /** @param heap a flag of the virtual machine */
-    ReceiverProcess(String heap) throws IOException {
-        jvm = new ChildJvm(Receiver.class, List.of(heap));
+        jvm = new ChildJvm(Receiver.class, List.of(HEAP));
     }
 
     /** The cost of a sync: the nanoseconds from dialing to the last document, and the receiver's commits and fsyncs. */
@@ -31,11 +26,6 @@ final class ReceiverProcess implements AutoCloseable {
     /** Opens a database in the folder, with one subscription for all orders. */
     void open(Path folder, String sender) {
         call("open " + folder + " " + sender);
-    }
-
-    /** Opens an encrypted database in the folder, with the till's indexes and subscription. */
-    void openTill(Path folder, String sender, CatalogueBenchmark.Till till) {
-        call("till " + folder + " " + sender + " " + till);
     }
 
     /**

@@ -2,7 +2,6 @@ package io.ibid.bench.sync;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 
 /** A fully synced peer behind a slow tap, which disconnects and reconnects. */
 final class Reconnecting implements AutoCloseable {
@@ -12,7 +11,6 @@ final class Reconnecting implements AutoCloseable {
 
     private final Tap tap;
     private final ReceiverProcess receiver;
-    private List<Tap.Frame> frames = List.of();
 
     Reconnecting(Path folder, Sender sender) throws IOException, InterruptedException {
         tap = new Tap(sender.address(), DELAY_MS);
@@ -33,13 +31,7 @@ final class Reconnecting implements AutoCloseable {
         receiver.start();
         Thread.sleep(QUIET_MS);
         tap.awaitQuiet(QUIET_MS);
-        frames = tap.frames();
         return tap.bytes();
-    }
-
-    /** Returns the round trips of the last {@link #comeBack}. A request and its response are one round trip. */
-    double roundTrips() {
-        return frames.stream().mapToInt(Tap.Frame::turn).max().orElse(0) / 2.0;
     }
 
     @Override

@@ -21,12 +21,10 @@ import java.util.Random;
  * including the fsyncs of both ends. A pause without traffic follows each change, so batching cannot improve the
  * result. A longer pause makes the processor's caches colder, for Ibid and for the disk's driver alike, so the disk
  * alone is measured after the same pauses.
- *
- * @param pauseMsMax the longest pause; the mean is half of it
- * @param hasGoal whether the row has the goal of two fsyncs plus a millisecond
  */
-record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolean hasGoal) implements Benchmark {
+record UpdateLatencyBenchmark(String name, int documents) implements Benchmark {
 
+    private static final int PAUSE_MS_MAX = 20;
     private static final int SLICES = 3;
     private static final int UPDATES = 20;
     private static final int OBSERVED = 20;
@@ -46,7 +44,7 @@ record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolea
             receiver.sync(documents);
             receiver.checkClock();
             receiver.observe(sender.ids().subList(0, OBSERVED));
-            Course course = new Course(sender, receiver, disk, pauseMsMax);
+            Course course = new Course(sender, receiver, disk);
             if (settings.warms()) {
                 course.warmUp();
             }
@@ -54,10 +52,7 @@ record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolea
                     settings, SLICES, Better.LOWER, List.of(slice -> course.ours(), slice -> course.disk()));
             sender.checkDurability();
             double bound = GOAL_DISK_SYNCS * rounds.median(1) + GOAL_EXTRA_MS;
-            return List.of(
-                    hasGoal
-                            ? rounds.bounded(name, "disk-sync", 1, "ms", Better.LOWER, bound)
-                            : rounds.compare(name, "disk-sync", 1, "ms", Better.LOWER, null));
+            return List.of(rounds.bounded(name, "disk-sync", 1, "ms", Better.LOWER, bound));
         }
     }
 
@@ -66,16 +61,14 @@ record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolea
         private final Sender sender;
         private final ReceiverProcess receiver;
         private final DiskSync disk;
-        private final int pauseMsMax;
         private final Random random = new Random(5);
         private long value;
         private List<Long> diskNanos = new ArrayList<>();
 
-        Course(Sender sender, ReceiverProcess receiver, DiskSync disk, int pauseMsMax) {
+        Course(Sender sender, ReceiverProcess receiver, DiskSync disk) {
             this.sender = sender;
             this.receiver = receiver;
             this.disk = disk;
-            this.pauseMsMax = pauseMsMax;
         }
 
         /** Warms up both ends, so that they run compiled code, as in a database that is in use. */
@@ -105,9 +98,9 @@ record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolea
         double ours() throws IOException, InterruptedException {
             List<Long> nanos = new ArrayList<>();
             for (int i = 0; i < UPDATES; i++) {
-                Thread.sleep(random.nextInt(1, pauseMsMax));
+                Thread.sleep(random.nextInt(1, PAUSE_MS_MAX));
                 diskNanos.add(disk.once());
-                Thread.sleep(random.nextInt(1, pauseMsMax));
+                Thread.sleep(random.nextInt(1, PAUSE_MS_MAX));
                 nanos.add(update());
             }
             return Rounds.medianMicros(nanos) / 1e3;

@@ -31,8 +31,6 @@ final class ColdBenchmarksTest {
                         "cold/small-heap",
                         "cold/write-wait",
                         "cold/update",
-                        "cold/memory",
-                        "cold/growth",
                         "cold/wake-ups");
     }
 
@@ -44,14 +42,6 @@ final class ColdBenchmarksTest {
         assertThat(lines.get(0).value())
                 .isPositive()
                 .isLessThanOrEqualTo(lines.get(1).value());
-    }
-
-    @Test
-    @Tag("long")
-    @EnabledOnOs(OS.LINUX)
-    void resident_memory_is_that_of_a_jvm() throws IOException, InterruptedException {
-        List<Measurement> lines = new MemoryBenchmark("cold/test", 100).run(Settings.trial(folder));
-        assertThat(lines.getFirst().value()).isBetween(30.0, 1_000.0);
     }
 
     /** The heap is too small to stage or commit the documents in memory. */

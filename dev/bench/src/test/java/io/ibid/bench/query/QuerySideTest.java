@@ -29,7 +29,6 @@ final class QuerySideTest {
         List<QueryWork> works = List.of(
                 QueryWork.byId(ids, 5),
                 QueryWork.equal(5),
-                QueryWork.covered(5),
                 QueryWork.cheapest(5),
                 QueryWork.filtered(2),
                 QueryWork.grouped(1),

@@ -69,8 +69,7 @@ final class StoreSideTest {
     @Test
     @Tag("long")
     void a_row_gives_one_line_for_each_reference() throws IOException, InterruptedException {
-        WorkBenchmark row = new WorkBenchmark(
-                "store/test", Profile.SMALL, settings -> new StoreWork.Select(2, 500, 500), 0.7, null);
+        WorkBenchmark row = new WorkBenchmark("store/test", settings -> new StoreWork.Update(2, 500, 100), 0.7, null);
         List<Measurement> lines = row.run(Settings.trial(folder));
         assertThat(lines).extracting(Measurement::reference).containsExactly("sqlite", "rocksdb");
         assertThat(lines).allSatisfy(line -> assertThat(line.ratio()).isPositive());

@@ -25,38 +25,19 @@ final class SyncBenchmarksTest {
         assertThat(SyncBenchmarks.all().stream().map(Benchmark::name))
                 .containsExactly(
                         "sync/first-10k",
-                        "sync/first-100k",
-                        "sync/first-small",
                         "sync/update-latency",
-                        "sync/update-after-silence",
-                        "sync/catalogue",
                         "sync/update-bytes",
                         "sync/list-append",
-                        "sync/reconnect",
                         "sync/hundred-changes");
     }
 
     @Test
     @Tag("long")
     void a_first_sync_gives_a_line_for_its_speed_and_one_for_its_bytes() throws IOException, InterruptedException {
-        List<Measurement> lines = new FirstSyncBenchmark("sync/test", 300, 1.0).run(Settings.trial(folder));
+        List<Measurement> lines = new FirstSyncBenchmark("sync/test", 300).run(Settings.trial(folder));
         assertThat(lines).extracting(Measurement::reference).containsExactly("socket+rocksdb", "json");
         assertThat(lines).allSatisfy(line -> assertThat(line.met()).isTrue());
         assertThat(lines.get(1).value()).isBetween(60.0, 240.0);
-    }
-
-    @Test
-    @Tag("long")
-    void a_first_sync_between_two_processes_is_compared_with_its_floor() throws IOException {
-        List<Measurement> lines = new LargeSyncBenchmark("sync/test", 3_000, 3_000).run(Settings.trial(folder));
-        assertThat(lines).extracting(Measurement::reference).containsExactly("socket+rocksdb");
-        assertThat(lines.getFirst().value()).isPositive();
-        assertThat(lines.getFirst().referenceValue()).isPositive();
-        int bytes = new SmallDocuments()
-                .next(1_000).stream()
-                        .mapToInt(document -> document.json().length())
-                        .sum();
-        assertThat(bytes / 1_000).as("bytes of a document").isBetween(215, 235);
     }
 
     @Test
@@ -92,16 +73,6 @@ final class SyncBenchmarksTest {
         assertThat(lines).extracting(Measurement::unit).containsExactly("ms", "B", "B");
         assertThat(lines.subList(1, 3))
                 .allSatisfy(line -> assertThat(line.ratio()).isBetween(0.01, 0.5));
-    }
-
-    @Test
-    @Tag("long")
-    void the_catalogue_is_compared_with_plain_documents() throws IOException, InterruptedException {
-        List<Measurement> lines = new CatalogueBenchmark("sync/test", 200).run(Settings.trial(folder));
-        assertThat(lines)
-                .extracting(Measurement::reference)
-                .containsExactly("plain", "plain", "plain+indexes", "plain");
-        assertThat(lines).allSatisfy(line -> assertThat(line.ratio()).isPositive());
     }
 
     @Test
