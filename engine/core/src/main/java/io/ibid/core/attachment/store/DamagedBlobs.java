@@ -76,7 +76,8 @@ public final class DamagedBlobs {
 
     /** Stops listing a blob as damaged, because the blob's file was replaced or deleted. */
     public void remove(AttachmentId id) {
-        generation.incrementAndGet();
+        // In this order, a stamp that another thread takes in between never equals a later one.
         ids.remove(id);
+        generation.incrementAndGet();
     }
 }
