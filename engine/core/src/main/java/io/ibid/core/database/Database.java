@@ -297,7 +297,7 @@ public final class Database {
                         TimeUnit.HOURS.toMillis(values.get(Catalogue.EVICT_KEEP_DELIVERED_HOURS)),
                         values.get(Catalogue.EVICT_KEEP_DELIVERED_BYTES),
                         writer::hasSpace,
-                        sync.access().verifier().permits()::rightsOfOwnUser);
+                        sync::rightsOfOwnUser);
     }
 
     public TaskRecovery taskRecovery() {

@@ -323,6 +323,11 @@ public final class SyncEngine {
         return host.access().verifier().permits();
     }
 
+    /** Returns the rights of the valid permits that a user has for this device. Thread-safe. */
+    public List<Permissions> rightsOfOwnUser(String userId) {
+        return permits().rightsOfOwnUser(userId);
+    }
+
     /** Applies other values of this peer's own sets, under the same login. */
     public void setOwnPermissions(Permissions own) {
         Permissions before = host.access().ownPermissions();
