@@ -1,1 +1,1 @@
-../../../../../shared/SyncTraining.java
+../../../../../shared/training/SyncTraining.java

@@ -80,7 +80,7 @@ class SyncThresholdTest extends SessionFixture {
         under(
                 production,
                 () -> new NarrowedScanTest()
-                        .a_first_sync_reads_only_what_it_sends_and_keeps_the_tombstones("_id = 'o3'"));
+                        .a_first_sync_reads_only_what_it_sends_and_keeps_the_tombstones("_id IN ('o3', 'o4')"));
         under(
                 production,
                 () -> new ReturnCostTest()
