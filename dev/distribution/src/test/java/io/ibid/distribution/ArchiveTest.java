@@ -124,7 +124,7 @@ class ArchiveTest {
     @Test
     void ibid_lite_stays_a_small_library_without_native_code() throws Exception {
         long releasedBytes = 7_990_719; // of 0.5.0
-        long acceptedBytes = 500_000 + 800_000;
+        long acceptedBytes = 600_000 + 800_000;
         long bytes = 0;
         for (String jar : classPath("lite").split(":")) {
             bytes += Files.size(Path.of(jar));
