@@ -632,6 +632,19 @@ class WritePermitTest {
         crew.assertQuiet();
     }
 
+    @Test
+    void a_reader_that_becomes_a_writer_returns_what_the_server_has_evicted() {
+        SimulatedPeer ann = crew.tablet("ann", server);
+        crew.sell(server, "bob/1", 6_000);
+        lab.write(server, t -> Lab.evict(t, ORDERS, "bob/1"));
+        lab.run(5_000);
+        assertThat(total(server, "bob/1")).isEqualTo("nothing");
+
+        ann.logIn(crew.grant("ann", CrewLab.rightsOf(CrewLab.PURSER), 86_400_000));
+        lab.run(5_000);
+        assertThat(total(server, "bob/1")).isEqualTo("6000");
+    }
+
     // ---- cost, limits and older peers
 
     @Test

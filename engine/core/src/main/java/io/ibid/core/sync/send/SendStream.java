@@ -208,6 +208,9 @@ final class SendStream {
             context.setAside().clearUnlessRetained(record.key());
         } else if (!record.vv().isAtMost(SignedVersion.join(offer.signed(), record.vv()))) {
             onUnsignedChangesWithheld(record.key());
+        } else if (context.remote().isServer() && !isDigest) {
+            // A server skips a version that it has evicted if a reader brings it, but accepts it from a wider login.
+            context.tags().include(record.key().collection());
         }
     }
 
