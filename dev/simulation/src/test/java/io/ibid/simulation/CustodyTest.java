@@ -223,15 +223,29 @@ class CustodyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a", "cat"})
-    void a_later_change_of_bob_outlasts_the_confirmation_of_anns_own(String nextUser) {
+    @CsvSource({
+        "a, SET bob = 2, false, 2",
+        "cat, SET bob = 2, false, 2",
+        "a, SET bob = 2, true, 2",
+        "cat, SET bob = 2, true, 2",
+        "a, UNSET bob, false, nothing",
+        "cat, UNSET bob, true, nothing"
+    })
+    void a_later_change_of_bob_outlasts_the_confirmation_of_anns_own(
+            String nextUser, String change, boolean hasReturned, String expected) {
         lab.subscribe(bob, ALL_PHOTOS);
-        lab.write(ann, t -> Lab.insert(t, PHOTOS, "f1/stock", "ann", 1));
+        lab.write(ann, t -> Lab.insert(t, PHOTOS, "f1/stock", "ann", 1, "bob", 1));
         fixture.connect(bob, ann);
         fixture.connect(bob, server);
         lab.run(3_000);
         fixture.disconnect(bob, server);
-        lab.write(bob, t -> Lab.set(t, PHOTOS, "f1/stock", "bob", 2));
+        if (hasReturned) {
+            evict(List.of("f1/stock"));
+        }
+        lab.write(bob, t -> TransactionModel.execute(t, "UPDATE photos " + change));
+        if (hasReturned) {
+            lab.subscribe(ann, ALL_PHOTOS);
+        }
         lab.run(3_000);
         bob.die(/* isPowerCut= */ true);
         logIn(nextUser, OTHER_CREW);
@@ -240,7 +254,7 @@ class CustodyTest {
 
         logIn("dan", CREW);
 
-        assertThat(Lab.field(server, PHOTOS, "f1/stock", "bob")).isEqualTo("2");
+        assertThat(Lab.field(server, PHOTOS, "f1/stock", "bob")).isEqualTo(expected);
     }
 
     @Test

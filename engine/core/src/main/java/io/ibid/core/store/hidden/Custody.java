@@ -39,7 +39,8 @@ public final class Custody {
 
     /**
      * Whether a user's copy has changes of other devices that a server may lack although it has this store's events. Those
-     * events have travelled with all that the document had by then, so only later arrivals count.
+     * events have travelled with all that the document had by then, so only later arrivals count. If a neighbour has returned
+     * the events after an eviction, their commit hides that order, and only the mark tells that a unit came last.
      */
     public boolean outlastsOwnEvents(HiddenCopies.Copy copy) {
         if (copy.isCarried() || Ablation.NO_CUSTODY.isOn()) {
@@ -55,7 +56,7 @@ public final class Custody {
                 newestOfOthers = Math.max(newestOfOthers, arrivals.commit(i));
             }
         }
-        return newestOfOthers > newestOwn;
+        return Math.max(newestOfOthers, MergeMarks.commitOf(image, copy.record().key())) > newestOwn;
     }
 
     /**
