@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,11 +50,21 @@ final class WriteHistory {
                 .isEmpty();
     }
 
-    /** Returns the merge of the writes that the vector includes. */
+    /**
+     * Returns the merge of the writes that the vector includes. A write may build on an event that a merge has added, and that
+     * only a later write repeats, so each waits for the events that it has known.
+     */
     Document mergeOf(DocumentKey key, VersionVector included) {
         return RunTuning.run(Ablation.NONE, () -> {
             Document merged = new Document();
-            includedIn(key, included).forEach(write -> merged.merge(write.delta(), 1));
+            List<LocalWrite> rest = new ArrayList<>(includedIn(key, included));
+            while (!rest.isEmpty()) {
+                int next = IntStream.range(0, rest.size())
+                        .filter(i -> rest.get(i).known().isAtMost(merged.vv()))
+                        .findFirst()
+                        .orElse(0);
+                merged.merge(rest.remove(next).delta(), 1);
+            }
             return merged;
         });
     }
