@@ -9,7 +9,9 @@ import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.MemoryStorage;
+import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.DamageReport;
 import io.ibid.core.storage.file.Folder;
@@ -46,6 +48,10 @@ class SortedDamageTest {
     }
 
     private StoreOptions options(Folder folder) {
+        return options(folder, cipher);
+    }
+
+    private StoreOptions options(Folder folder, StoreCipher cipher) {
         MemoryAccount memory = MemoryAccounts.ofHeap(1 << 28).of(MemoryUse.STORE);
         Background steps = folder.equals(original) ? background : new ManualBackground();
         return new StoreOptions(cipher, steps, 4_000, memory, warnings::add);
@@ -110,6 +116,34 @@ class SortedDamageTest {
         assertThat(salvage(folder).hasLosses()).isTrue();
         try (Storage salvaged = open(folder)) {
             assertThat(Workload.content(salvaged)).isEqualTo(history.getLast());
+        }
+    }
+
+    @Test
+    void without_both_manifests_an_earlier_removal_does_not_undo_a_bulk_write() throws IOException {
+        SimulatedFolder running = new SimulatedFolder();
+        byte[] key = {1};
+        Batch removal = new Batch();
+        removal.remove(key);
+        Batch returned = new Batch();
+        returned.put(key, new byte[] {2});
+        Storage storage = SortedStorage.open(running, options(running, StoreCipher.NONE));
+        storage.write(removal);
+        storage.sync();
+        try (BulkWrite bulk = storage.startBulkWrite(Long.MAX_VALUE)) {
+            bulk.add(returned);
+            bulk.commit();
+        }
+        SimulatedFolder folder = running.afterKill();
+        folder.delete("manifest-a");
+        folder.delete("manifest-b");
+
+        StoreOptions options = options(folder, StoreCipher.NONE);
+        SortedSalvage.repair(folder, options, new DamageReport(), put -> 0, Batch::new);
+
+        try (Storage salvaged = SortedStorage.open(folder, options);
+                Snapshot snapshot = salvaged.snapshot()) {
+            assertThat(snapshot.get(key)).containsExactly(2);
         }
     }
 

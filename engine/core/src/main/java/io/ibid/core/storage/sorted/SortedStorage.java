@@ -300,7 +300,10 @@ public final class SortedStorage implements Storage {
         });
     }
 
-    /** Runs the commit of a bulk write, once all earlier writes are in older tables. */
+    /**
+     * Runs the commit of a bulk write, once all earlier writes are in older tables. The journal is emptied first, because a
+     * salvage without a manifest would replay it over the new tables.
+     */
     void bypassMemtable(Work work) {
         synchronized (writer) {
             long sequence = head.view().sequence();
@@ -309,7 +312,7 @@ public final class SortedStorage implements Storage {
                     requireNoDamage();
                     catalog.resolveDoubt();
                     merges.catchUp();
-                    flushAll();
+                    checkpoint();
                     work.run();
                 });
             } catch (HeapFullException full) {
