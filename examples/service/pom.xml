@@ -38,6 +38,21 @@
     </resources>
     <plugins>
       <plugin><groupId>org.springframework.boot</groupId><artifactId>spring-boot-maven-plugin</artifactId></plugin>
+      <!-- Java up to 25.0.3 would run the old classes from the cache of an earlier jar, and a build with an older JDK writes no new cache. -->
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>delete-class-cache</id>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets><fileset><directory>target</directory><includes><include>app.aot</include></includes></fileset></filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Checks the app's statements against its schema, before the tests. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

@@ -69,6 +69,20 @@ class FirstAppTest {
         assertThat(writeApp("./ibid new ../again --template java")).doesNotContain("building");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"java", "spring"})
+    @Tag("long")
+    void a_build_that_writes_no_class_cache_deletes_the_old_one(String template) throws Exception {
+        writeApp("./ibid new ../todo --template " + template);
+        Path target = Files.createDirectories(clone.resolveSibling("todo/target"));
+        Path cache = Files.writeString(target.resolve("app.aot"), "the classes of an earlier jar");
+
+        typed("mvn -q -f ../todo package -DskipTests -P '!class-cache'").output();
+
+        assertThat(cache).doesNotExist();
+        assertThat(target.resolve("todo.jar")).exists();
+    }
+
     /** The tests of the npm package use such an app in two browsers. */
     @Test
     @Tag("long")
