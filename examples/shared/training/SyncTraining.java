@@ -18,7 +18,8 @@ import java.util.function.Consumer;
 
 /**
  * A first sync and some updates, from which the JDK learns what to put into its class cache. Two scratch databases sync
- * within this process, so it needs no server and touches no real data.
+ * within this process, so it needs no server and touches no real data. Its statements ignore the schema, so that they
+ * keep working when the app changes its documents.
  */
 public final class SyncTraining {
     private static final String LOOPBACK = "127.0.0.1";
@@ -40,14 +41,17 @@ public final class SyncTraining {
             for (int number = 0; number < TASKS; number++) {
                 tasks.add(Map.of("_id", "task " + number, "title", "train", "done", false, "deleted", true));
             }
-            writer.store.execute("INSERT INTO tasks DOCUMENTS (:tasks)", Map.of("tasks", tasks));
+            writer.store.execute(
+                    "/*+ {\"#undeclared\": true} */ INSERT INTO tasks DOCUMENTS (:tasks)", Map.of("tasks", tasks));
             reader.sync.registerSubscription("SELECT * FROM tasks");
             connect(reader, writer);
-            awaitRows(reader, "SELECT _id FROM tasks", TASKS);
+            awaitRows(reader, "/*+ {\"#undeclared\": true} */ SELECT _id FROM tasks", TASKS);
             for (int number = 0; number < UPDATES; number++) {
-                writer.store.execute("UPDATE tasks SET done = true WHERE _id = :id", Map.of("id", "task " + number));
+                writer.store.execute(
+                        "/*+ {\"#undeclared\": true} */ UPDATE tasks SET done = true WHERE _id = :id",
+                        Map.of("id", "task " + number));
             }
-            awaitRows(reader, "SELECT _id FROM tasks WHERE done = true", UPDATES);
+            awaitRows(reader, "/*+ {\"#undeclared\": true} */ SELECT _id FROM tasks WHERE done = true", UPDATES);
             app.accept(reader);
         }
     }

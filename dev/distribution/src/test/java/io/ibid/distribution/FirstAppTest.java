@@ -16,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -81,6 +82,20 @@ class FirstAppTest {
 
         assertThat(cache).doesNotExist();
         assertThat(target.resolve("todo.jar")).exists();
+    }
+
+    @Test
+    @Tag("long")
+    @EnabledForJreRange(minVersion = 25)
+    void the_class_cache_is_written_after_a_field_becomes_required() throws Exception {
+        writeApp("./ibid new ../todo --template java");
+        Path schema = clone.resolveSibling("todo/schema.dql");
+        Files.writeString(schema, Files.readString(schema).replace("createdAt INTEGER", "createdAt INTEGER REQUIRED"));
+        assertThat(schema).content().contains("createdAt INTEGER REQUIRED");
+
+        typed("mvn -q -f ../todo package").output();
+
+        assertThat(clone.resolveSibling("todo/target/app.aot")).isNotEmptyFile();
     }
 
     /** The tests of the npm package use such an app in two browsers. */
