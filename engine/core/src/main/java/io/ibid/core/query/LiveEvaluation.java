@@ -150,8 +150,8 @@ public final class LiveEvaluation implements AutoCloseable {
             ranking = selection.requirements().ranking();
         }
         Plan.Bounds bounds = new Plan.Bounds(limit, null);
-        RowRequirements whole =
-                new RowRequirements(RowRequirements.order(keys, 0), FieldUse.WHOLE, bounds, new TreeSet<>(), ranking);
+        RowRequirements whole = new RowRequirements(
+                RowRequirements.order(keys, 0), FieldUse.WHOLE, bounds, new TreeSet<>(), ranking, false);
         return new Selection(selection.access(), whole, List.of(), null, null, null, false, keys, bounds, null);
     }
 

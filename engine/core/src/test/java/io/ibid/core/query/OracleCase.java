@@ -52,6 +52,11 @@ final class OracleCase {
         return cases(from, to, OracleCase::filledForMerging, SelectCases::merging);
     }
 
+    /** Returns cases with a lone MIN or MAX. */
+    static Iterable<OracleCase> extremes(long from, long to) {
+        return cases(from, to, OracleCase::filled, SelectCases::extreme);
+    }
+
     private static Iterable<OracleCase> cases(
             long from, long to, LongFunction<MapStore> filled, Function<SelectCases, String> statement) {
         return () -> new Iterator<>() {

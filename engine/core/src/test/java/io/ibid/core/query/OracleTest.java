@@ -104,6 +104,11 @@ public class OracleTest {
         coverage.requireEach(required(), LEAST);
     }
 
+    @Test
+    void engine_and_oracle_agree_on_extremes() {
+        OracleCase.extremes(0, CASES / 2).forEach(OracleTest::check);
+    }
+
     /** Nodes that the binder makes; the coverage is counted before it. */
     private static final List<String> BOUND = List.of(
             "AggregateValue",

@@ -196,16 +196,18 @@ enum PlanFault {
                         group.keys().stream()
                                 .map(key -> new Compiled(key.expression(), new Evaluator.Constant(Value.NULL)))
                                 .toList(),
-                        group.aggregations());
+                        group.aggregations(),
+                        group.sorted());
             case GROUP_VALUES_SWAPPED ->
-                new Plan.Group(group.input(), group.keys(), group.aggregations().reversed());
+                new Plan.Group(group.input(), group.keys(), group.aggregations().reversed(), group.sorted());
             case COUNTED_TWICE_THE_SAME ->
                 new Plan.Group(
                         group.input(),
                         group.keys(),
                         group.aggregations().stream()
                                 .map(it -> new Plan.Aggregation(it.kind(), false, it.operand(), it.order()))
-                                .toList());
+                                .toList(),
+                        group.sorted());
             default -> group;
         };
     }
@@ -225,8 +227,8 @@ enum PlanFault {
                 switch (plan) {
                     case Plan.Filter(Plan input, Compiled condition, double share) ->
                         new Plan.Filter(mapped(input, change), condition, share);
-                    case Plan.Group(Plan input, var keys, var aggregations) ->
-                        new Plan.Group(mapped(input, change), keys, aggregations);
+                    case Plan.Group(Plan input, var keys, var aggregations, boolean sorted) ->
+                        new Plan.Group(mapped(input, change), keys, aggregations, sorted);
                     case Plan.Project(Plan input, Projector projector) ->
                         new Plan.Project(mapped(input, change), projector);
                     case Plan.Distinct(Plan input) -> new Plan.Distinct(mapped(input, change));

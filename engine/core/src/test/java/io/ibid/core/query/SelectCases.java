@@ -45,6 +45,17 @@ class SelectCases extends ConditionCases {
         return laidOut(join("/*+ {\"#prefer_order\": true} */", "SELECT * FROM c", listedInOrder(), bounds()));
     }
 
+    /** Returns a SELECT of a lone MIN or MAX, which the end of an index may answer. */
+    String extreme() {
+        alias = "c";
+        return laidOut(extremeTokens());
+    }
+
+    private String extremeTokens() {
+        String field = pick("a", "b", "n", "i", "s", "color", "o.n", "_id");
+        return join("SELECT", pick("MIN(", "MAX("), field, ") AS x", from(), where());
+    }
+
     final String directive() {
         if (!maybe(4)) {
             return "";
@@ -61,6 +72,9 @@ class SelectCases extends ConditionCases {
             }
             case 1 -> {
                 return join(keyword("SELECT COUNT(*)"), pick("", "AS x", ", COUNT(*) AS y"), "FROM", collection());
+            }
+            case 2, 3 -> {
+                return extremeTokens();
             }
             default -> {}
         }

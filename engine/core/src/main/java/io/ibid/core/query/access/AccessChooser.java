@@ -209,6 +209,9 @@ public final class AccessChooser {
         List<RowRequirements.OrderKey> wanted = required.order();
         Plan.EntryOrder order = wanted == null ? null : IndexOrder.of(index, spans, wanted);
         boolean ordered = order != null;
+        if (ordered && wanted != null && required.extreme()) {
+            spans = spans.withoutAbsent(index, wanted.getFirst().path());
+        }
         int presorted = 0;
         if (!ordered && wanted != null && !exact && limit < Double.POSITIVE_INFINITY && isConstant(index, conditions)) {
             int fixed = spans.fixedKeys();
@@ -227,7 +230,7 @@ public final class AccessChooser {
         }
         boolean sorted = !required.takesAnyOrder();
         Plan.Covering covering = access.term().typing().permitsCovering() && use.isCoveredBy(index)
-                ? covering(index, use, sorted && !ordered)
+                ? covering(index, use, sorted && !ordered && !required.extreme())
                 : null;
         boolean helps = covering != null || presorted > 0 || (ordered && sorted);
         return spans.keys() == 0 && (access.isInner() || !helps)
@@ -372,7 +375,7 @@ public final class AccessChooser {
         double rows = entries * share(covered);
         boolean streams = ordered || requirements.takesAnyOrder();
         double read = streams && rows > limit ? entries * limit / rows : entries;
-        boolean sorted = !streams && requirements.order() != null;
+        boolean sorted = !streams && requirements.order() != null && !requirements.extreme();
         return spans * SPAN + read * each + (sorted ? rows * SORTED_ROW : 0);
     }
 
@@ -393,7 +396,7 @@ public final class AccessChooser {
         return requirements.changed();
     }
 
-    /** Returns the number of rows that LIMIT and OFFSET need, which may be infinite. */
+    /** Returns the number of rows that are needed in the requested order, which may be infinite. */
     double limit() {
         return limit;
     }
@@ -409,7 +412,7 @@ public final class AccessChooser {
     private double rowsNeeded() {
         Plan.Bounds bounds = requirements.bounds();
         if (bounds == null || bounds.limit() == null) {
-            return Double.POSITIVE_INFINITY;
+            return requirements.extreme() ? 1 : Double.POSITIVE_INFINITY;
         }
         return bound(bounds.limit(), Double.POSITIVE_INFINITY) + bound(bounds.offset(), 0);
     }

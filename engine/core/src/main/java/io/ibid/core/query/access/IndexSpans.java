@@ -122,6 +122,20 @@ public record IndexSpans(List<Span> spans, int keys, int fixedKeys, boolean[] co
         }
     }
 
+    /** Ends the spans that hold all values of a field before NULL and MISSING, which sort last. */
+    IndexSpans withoutAbsent(IndexShape index, Path field) {
+        List<Span> present = new ArrayList<>(spans.size());
+        for (Span span : spans) {
+            int next = span.equal().size();
+            boolean holdsAll = span.low() == null
+                    && span.high() == null
+                    && next < index.keys().size()
+                    && index.keys().get(next).path().equals(field);
+            present.add(holdsAll ? new Span(span.equal(), null, new Span.Bound(Value.NULL, false)) : span);
+        }
+        return new IndexSpans(present, keys, fixedKeys, covered, includeMissing);
+    }
+
     /** Returns the number of leading keys that have a single value within each span. */
     int constantKeys() {
         return spans.stream().mapToInt(span -> span.equal().size()).min().orElse(0);

@@ -18,16 +18,19 @@ import org.jspecify.annotations.Nullable;
  * @param bounds how many rows are needed if they come in the requested order; null for all
  * @param changed the fields that the statement changes while it reads
  * @param ranking the requested order if it is by rank, and otherwise null
+ * @param extreme whether the statement needs only the first value of that order but for NULL and MISSING, as a lone MIN
+ *     or MAX does. Rows in another order are then all read, and not sorted
  */
 public record RowRequirements(
         @Nullable List<OrderKey> order,
         FieldUse use,
         Plan.@Nullable Bounds bounds,
         SortedSet<Path> changed,
-        Plan.@Nullable Ranking ranking) {
+        Plan.@Nullable Ranking ranking,
+        boolean extreme) {
     public RowRequirements(
             @Nullable List<OrderKey> order, FieldUse use, Plan.@Nullable Bounds bounds, SortedSet<Path> changed) {
-        this(order, use, bounds, changed, null);
+        this(order, use, bounds, changed, null, false);
     }
 
     /** Requires all rows in full, in any order. */

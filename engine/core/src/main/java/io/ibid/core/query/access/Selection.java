@@ -80,7 +80,7 @@ public record Selection(
         for (JoinStep join : joins) {
             rows = join.over(rows, source, scope);
         }
-        return over(rows, choice.ordered() && grouping == null, choice.presorted());
+        return over(rows, choice.ordered(), choice.presorted());
     }
 
     /**
@@ -90,14 +90,14 @@ public record Selection(
     private Plan over(Plan rows, boolean ordered, int presorted) {
         Plan plan = grouping == null || rows instanceof Plan.CountScan
                 ? rows
-                : new Plan.Group(rows, grouping.keys(), grouping.aggregations());
+                : new Plan.Group(rows, grouping.keys(), grouping.aggregations(), ordered && requirements.extreme());
         if (having != null) {
             plan = new Plan.Filter(plan, having, Restriction.OPAQUE_SHARE);
         }
         if (distinct && projector != null) {
             plan = new Plan.Distinct(new Plan.Project(plan, projector));
         }
-        if (!sortKeys.isEmpty() && !ordered) {
+        if (!sortKeys.isEmpty() && (grouping != null || !ordered)) {
             plan = new Plan.Sort(plan, sortKeys, bounds, presorted);
         }
         if (!bounds.areOpen()) {
@@ -112,7 +112,7 @@ public record Selection(
             return this;
         }
         AccessChooser.Choice choice = AccessChooser.fixed(access, requirements);
-        return withPlan(over(choice.rows(), choice.ordered() && grouping == null, choice.presorted()));
+        return withPlan(over(choice.rows(), choice.ordered(), choice.presorted()));
     }
 
     /** Returns whether the plan reads the collection's count instead of its documents. */

@@ -13,6 +13,7 @@ import io.ibid.core.value.ValueOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The running state of one aggregate in one group. */
 interface Accumulator {
@@ -100,6 +101,10 @@ interface Accumulator {
         /** The largest size that the value has had. The group has already accounted for the size of a number. */
         private long bytes = Sizes.OBJECT;
 
+        private Value latest = Value.MISSING;
+        /** The last value of a sorted input that can affect the result; null until the first one is known. */
+        private @Nullable Value horizon;
+
         Extreme(int sign, Scope scope) {
             this.scope = scope;
             this.sign = sign;
@@ -110,6 +115,7 @@ interface Accumulator {
             if (Truth.isAbsent(value)) {
                 return;
             }
+            latest = value;
             int order = Truth.isMissing(extreme) ? 1 : DateOrder.compare(value, extreme) * sign;
             if (order > 0) {
                 extreme = value;
@@ -121,6 +127,28 @@ interface Accumulator {
             } else if (order == 0) {
                 extreme = Comparison.preferInteger(extreme, value);
             }
+        }
+
+        /**
+         * Returns whether the result is known, given that the values come sorted with the extreme first. An equal value
+         * may still replace a float by an integer, and a nearby date with another offset may contradict the order.
+         */
+        boolean isFinal() {
+            if (Truth.isMissing(extreme)) {
+                return false;
+            }
+            if (horizon == null) {
+                if (DateOrder.isZoned(extreme)) {
+                    horizon = sign > 0 ? DateOrder.textBefore(extreme) : DateOrder.textAfter(extreme);
+                } else if (extreme instanceof Value.Float
+                        || extreme instanceof Value.Array
+                        || extreme instanceof Value.Struct) {
+                    horizon = extreme;
+                } else {
+                    return true;
+                }
+            }
+            return Integer.signum(ValueOrder.compare(horizon, latest)) == sign;
         }
 
         @Override

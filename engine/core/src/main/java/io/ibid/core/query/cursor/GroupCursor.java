@@ -80,6 +80,9 @@ final class GroupCursor implements Cursor {
                 }
             }
             group.totals.add(scope);
+            if (plan.sorted() && group.totals.isExtremeFinal()) {
+                break;
+            }
         }
         Arrays.fill(scope.rows, null); // a sort of the groups would count the last document once for each
         return byKey;

@@ -27,6 +27,11 @@ public final class Totals {
         }
     }
 
+    /** Returns whether no later row of a {@linkplain Plan.Group#sorted sorted} input can change the result. */
+    boolean isExtremeFinal() {
+        return ((Accumulator.Extreme) accumulators[0]).isFinal();
+    }
+
     /** Returns one value per aggregate, for {@link Scope#aggregates}. */
     public Value[] results() {
         Value[] results = new Value[accumulators.length];

@@ -162,8 +162,12 @@ public sealed interface Plan {
     /** The rows for which the condition is TRUE. {@code share} is their estimated share of the input. */
     record Filter(Plan input, Compiled condition, double share) implements Plan {}
 
-    /** One row per group. Without keys there is exactly one group. */
-    record Group(Plan input, List<Compiled> keys, List<Aggregation> aggregations) implements Plan {}
+    /**
+     * One row per group. Without keys there is exactly one group.
+     *
+     * @param sorted whether the only aggregate is a MIN over ascending values, or a MAX over descending ones
+     */
+    record Group(Plan input, List<Compiled> keys, List<Aggregation> aggregations, boolean sorted) implements Plan {}
 
     /** Computes the result row. */
     record Project(Plan input, Projector projector) implements Plan {}

@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys and aggregates of a grouped SELECT. Documents are not available above a grouping, so every expression there
@@ -130,5 +131,21 @@ public final class Grouping {
         return keys.isEmpty()
                 && aggregations.stream()
                         .allMatch(aggregation -> aggregation.operand() == null && !aggregation.distinct());
+    }
+
+    /** Returns the order that begins with the result of a lone MIN or MAX of a field, and null for other groupings. */
+    Plan.@Nullable SortKey orderOfExtreme() {
+        if (!keys.isEmpty() || aggregations.size() != 1) {
+            return null;
+        }
+        Plan.Aggregation only = aggregations.getFirst();
+        Compiled operand = only.operand();
+        boolean isMax = only.kind() == Expression.AggregateKind.MAX;
+        return (isMax || only.kind() == Expression.AggregateKind.MIN)
+                        && !only.distinct()
+                        && operand != null
+                        && operand.expression() instanceof Expression.Field
+                ? new Plan.SortKey(operand, isMax)
+                : null;
     }
 }

@@ -88,7 +88,7 @@ public final class SelectPlanner {
         if (items.stream().anyMatch(item -> item.bound() != null && Grouping.isAggregate(item.bound()))) {
             planner.grouping = new Grouping(preparation.text(), planner.compiler, planner.aliases, List.of());
             Projector projector = planner.projector(items);
-            return new Plan.Project(new Plan.Group(rows, List.of(), planner.grouping.aggregations()), projector);
+            return new Plan.Project(new Plan.Group(rows, List.of(), planner.grouping.aggregations(), false), projector);
         }
         return new Plan.Project(rows, planner.projector(items));
     }
@@ -180,13 +180,20 @@ public final class SelectPlanner {
     }
 
     private RowRequirements requirements(FieldUse use, List<Plan.SortKey> sortKeys, Plan.Bounds bounds) {
+        // An observer reads all rows, because it keeps its groups up to date.
+        Plan.SortKey extreme = grouping == null || observed || terms.size() > 1 ? null : grouping.orderOfExtreme();
+        if (extreme != null) {
+            return new RowRequirements(
+                    RowRequirements.order(List.of(extreme), 0), use, null, new TreeSet<>(), null, true);
+        }
         boolean streams = grouping == null && !select.distinct();
         return new RowRequirements(
                 grouping == null ? RowRequirements.order(sortKeys, 0) : List.of(),
                 use,
                 streams ? bounds : null,
                 new TreeSet<>(),
-                streams ? preparation.sourcePlanner(binder).ranking(sortKeys, terms.size() > 1) : null);
+                streams ? preparation.sourcePlanner(binder).ranking(sortKeys, terms.size() > 1) : null,
+                false);
     }
 
     /** One element of the projection, with its bound expression if it has one. */
