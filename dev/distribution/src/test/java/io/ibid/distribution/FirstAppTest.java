@@ -51,6 +51,13 @@ class FirstAppTest {
                 .isEqualTo(readme);
     }
 
+    /** The path of the class cache in {@code java.options} is relative to the app's folder. */
+    @Test
+    void the_java_apps_start_from_the_class_cache() throws IOException {
+        assertThat(commandsOfReadme("java").subList(3, 5))
+                .allSatisfy(command -> assertThat(command).startsWith("cd ../todo && java \"@java.options\" "));
+    }
+
     @Test
     @Tag("long")
     void two_java_apps_sync() throws Exception {
