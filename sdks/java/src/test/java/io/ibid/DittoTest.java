@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.serialization.DittoCborSerializable;
+import io.ibid.testkit.LogLines;
 import io.ibid.testkit.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -187,6 +188,18 @@ class DittoTest {
             ditto.store.execute("INSERT INTO cars DOCUMENTS ({'_id':'1'})").close();
             assertThat(sizes.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(1);
             assertThat(observer.isCancelled()).isFalse();
+        }
+    }
+
+    @Test
+    void a_failed_listener_is_logged_with_its_query() throws Exception {
+        String query = "SELECT * FROM cars WHERE owner = :owner";
+        try (LogLines log = new LogLines("io.ibid.runtime.observer.Observer");
+                DittoObserver observer = ditto.store.registerObserver(query, Map.of("owner", "Ann"), result -> {
+                    throw new java.io.IOException("from the listener");
+                })) {
+            log.await("listener failed", 1);
+            assertThat(log.lines()).containsExactly("ERROR An observer's listener failed: " + query);
         }
     }
 

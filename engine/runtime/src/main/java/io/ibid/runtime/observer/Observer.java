@@ -250,7 +250,8 @@ public final class Observer implements AutoCloseable {
                     redeliveryMs = REDELIVERY_MS;
                 }
             } catch (Throwable e) { // the application's code has failed, and the observer continues
-                LOG.error("An observer's listener failed", e);
+                LOG.error(
+                        "An observer's listener failed: {}", select.statement().text(), e);
                 shared.reportUnhandled.accept(e);
                 endAfter(e);
             } finally {
