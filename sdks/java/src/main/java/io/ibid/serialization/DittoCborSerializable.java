@@ -190,9 +190,14 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
 
     /** Null. A dictionary also returns it for a missing key. */
     public static final class NullValue extends DittoCborSerializable {
-        static final NullValue INSTANCE = new NullValue();
+        static final NullValue INSTANCE = new NullValue(null);
 
-        private NullValue() {}
+        /** The key that a dictionary lacks, for messages; null for a stored null. */
+        final @Nullable String missingKey;
+
+        private NullValue(@Nullable String missingKey) {
+            this.missingKey = missingKey;
+        }
 
         @Override
         Value valueOrNull() {
@@ -356,7 +361,11 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
          * that from a stored null.
          */
         public DittoCborSerializable get(String key) {
-            return content == null ? fields.getOrDefault(key, NullValue.INSTANCE) : wrap(content.get(key));
+            if (content == null) {
+                return fields.getOrDefault(key, new NullValue(key));
+            }
+            Value value = content.get(key);
+            return value instanceof Value.Missing ? new NullValue(key) : wrap(value);
         }
 
         /** Builds a dictionary. The last value for a key wins. Not thread-safe. */

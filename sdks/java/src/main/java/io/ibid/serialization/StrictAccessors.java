@@ -121,6 +121,9 @@ abstract class StrictAccessors extends OptionalAccessors {
     }
 
     private String found() {
+        if (this instanceof DittoCborSerializable.NullValue none && none.missingKey != null) {
+            return "no field '" + none.missingKey + "'";
+        }
         return switch (valueOrNull()) {
             case null ->
                 switch (this) {

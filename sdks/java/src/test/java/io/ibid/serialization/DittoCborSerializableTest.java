@@ -48,7 +48,9 @@ class DittoCborSerializableTest {
         assertThat(CAR.containsKey("owner")).isTrue();
         assertThatThrownBy(() -> CAR.get("absent").asString())
                 .isInstanceOf(DittoException.ValidationException.class)
-                .hasMessage("expected string, found null");
+                .hasMessage("expected string, found no field 'absent'");
+        assertThatThrownBy(() -> CAR.get("owner").asString()).hasMessage("expected string, found null");
+        assertThat(CAR.get("absent")).isEqualTo(CAR.get("owner")).hasSameHashCodeAs(CAR.get("owner"));
     }
 
     @Test
