@@ -16,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +51,13 @@ class FirstAppTest {
                 .isEqualTo(readme);
     }
 
+    /** The path of the class cache in {@code java.options} is relative to the app's folder. */
+    @Test
+    void the_java_apps_start_from_the_class_cache() throws IOException {
+        assertThat(commandsOfReadme("java").subList(3, 5))
+                .allSatisfy(command -> assertThat(command).startsWith("cd ../todo && java \"@java.options\" "));
+    }
+
     @Test
     @Tag("long")
     void two_java_apps_sync() throws Exception {
@@ -67,6 +75,34 @@ class FirstAppTest {
             }
         }
         assertThat(writeApp("./ibid new ../again --template java")).doesNotContain("building");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"java", "spring"})
+    @Tag("long")
+    void a_build_that_writes_no_class_cache_deletes_the_old_one(String template) throws Exception {
+        writeApp("./ibid new ../todo --template " + template);
+        Path target = Files.createDirectories(clone.resolveSibling("todo/target"));
+        Path cache = Files.writeString(target.resolve("app.aot"), "the classes of an earlier jar");
+
+        typed("mvn -q -f ../todo package -DskipTests -P '!class-cache'").output();
+
+        assertThat(cache).doesNotExist();
+        assertThat(target.resolve("todo.jar")).exists();
+    }
+
+    @Test
+    @Tag("long")
+    @EnabledForJreRange(minVersion = 25)
+    void the_class_cache_is_written_after_a_field_becomes_required() throws Exception {
+        writeApp("./ibid new ../todo --template java");
+        Path schema = clone.resolveSibling("todo/schema.dql");
+        Files.writeString(schema, Files.readString(schema).replace("createdAt INTEGER", "createdAt INTEGER REQUIRED"));
+        assertThat(schema).content().contains("createdAt INTEGER REQUIRED");
+
+        typed("mvn -q -f ../todo package").output();
+
+        assertThat(clone.resolveSibling("todo/target/app.aot")).isNotEmptyFile();
     }
 
     /** The tests of the npm package use such an app in two browsers. */
