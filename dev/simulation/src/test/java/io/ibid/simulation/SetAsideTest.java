@@ -14,6 +14,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
@@ -130,6 +131,21 @@ class SetAsideTest extends DegradationFixture {
 
         assertThat(Lab.knows(server, "cars", "secret")).isTrue();
         assertNothingIsSetAside();
+    }
+
+    /** A deposed leader of a cluster can write nothing, and so must not refuse by the rights that it still sees. */
+    @Test
+    void a_server_that_cannot_write_refuses_nothing() {
+        connectGuarded(lab);
+        lab.run(60_000);
+        server.disk().inject(PowerCutStorage.Fault.SYNC_ERROR);
+        insert(device, "secret");
+        lab.run(100);
+        assertThat(hasSent(device, Message.Chunk.class)).isTrue();
+        assertThat(hasSent(server, Message.Refused.class)).isFalse();
+
+        restartServer();
+        assertThat(degradations(device)).containsExactly("outgoing secret permissionDenied");
     }
 
     private boolean hasSent(SimulatedPeer peer, Class<?> type) {

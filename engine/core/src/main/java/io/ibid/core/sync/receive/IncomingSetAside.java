@@ -104,7 +104,7 @@ final class IncomingSetAside {
             return;
         }
         progress.setLastReport(report);
-        // A unit that made no commit has not stored the number.
+        // A unit that has only queued repairs has not stored the number.
         List<SidePut> puts = List.of(reportPut(context.remote(), report));
         context.host().writer().submit(head -> head.sidePutsOnly(puts), ignored -> {});
 

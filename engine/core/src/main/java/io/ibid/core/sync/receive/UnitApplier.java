@@ -260,7 +260,9 @@ final class UnitApplier {
                 return Change.NOTHING;
             }
             Proposal outcome = staged.decide(head);
-            return mustSaveToken && outcome.equals(Change.NOTHING) ? head.sidePutsOnly(staged.sidePuts()) : outcome;
+            // Refusals wait for a write, since only that shows a cluster's leader that its rights were the newest.
+            boolean mustWrite = mustSaveToken || staged.refusals().needsReport();
+            return mustWrite && outcome.equals(Change.NOTHING) ? head.sidePutsOnly(staged.sidePuts()) : outcome;
         };
         writer.submit(staged, decision, decided -> {
             prebuilder.onDecided();

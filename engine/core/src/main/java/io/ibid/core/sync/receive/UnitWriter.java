@@ -97,7 +97,6 @@ final class UnitWriter {
 
     /** Calls {@code done} once the outcome is durable and published, even if the session has ended by then. */
     void submit(StagedUnit unit, Decision decision, Consumer<Decided> done) {
-
         context.registry().writeStarted(this, context.sender());
         try {
             Writer writer = (permitted, then) -> context.submit(permitted, unit.stagedBytes(), then);
