@@ -36,6 +36,7 @@ class FullDiskLoginTest {
             chain.staff().grant("ben", Rights.of(Duration.ofHours(1), "north"));
             till.startWith(disk.launcher());
             chain.await("Ann is logged in", till::isLoggedIn);
+            till.select("ALTER SYSTEM SET forbidden_writes = 'WARN'");
             order(till, 0);
             disk.fill(0);
             assertThatThrownBy(() -> orderUntilRejected(till)).hasMessageContaining("the disk is full");
