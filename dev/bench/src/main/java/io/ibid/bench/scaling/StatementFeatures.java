@@ -35,6 +35,7 @@ final class StatementFeatures {
     static List<StatementFeature> ofServers() {
         return Stream.concat(common(), systemCollections(OF_SERVERS))
                 .filter(feature -> !feature.name().startsWith("system/logs/")) // a server logs to stderr
+                .filter(feature -> !feature.name().startsWith("system/data_sync_info/")) // and has sync_peers instead
                 .toList();
     }
 
@@ -142,6 +143,7 @@ final class StatementFeatures {
                 linear(
                         "map/save-conflicts",
                         "UPDATE maps APPLY CHANGES FROM {'m': :edited} TO {'m': {}} RETURNING unsaved()"),
+                linear("map/conflicts", "UPDATE maps UNSET m.o1 RETURNING conflicts(maps)"),
                 linear("map/delete", "DELETE FROM maps"));
         Stream<StatementFeature> ofList = Stream.of(
                 linear("list/read", "SELECT * FROM " + LISTS),

@@ -221,7 +221,13 @@ public final class Document {
      * absent.
      */
     public List<Sibling> siblings(Path path) {
-        return Variants.siblings(this, path);
+        Field field = reading().field(path);
+        return field == null ? List.of() : siblings(path, field);
+    }
+
+    /** As {@link #siblings(Path)}, for a field of the {@link #reading}, which is not built again. */
+    public List<Sibling> siblings(Path path, Field field) {
+        return Variants.siblings(this, path, field);
     }
 
     /** Returns what the COUNTER at the path would show without its increments. */

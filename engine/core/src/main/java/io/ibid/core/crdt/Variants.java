@@ -157,12 +157,8 @@ final class Variants {
         return epoch;
     }
 
-    /** See {@link Document#siblings}. */
-    static List<Sibling> siblings(Document document, Path path) {
-        Field field = document.reading().field(path);
-        if (field == null) {
-            return List.of();
-        }
+    /** See {@link Document#siblings(Path)}. */
+    static List<Sibling> siblings(Document document, Path path, Field field) {
         List<Sibling> siblings = new ArrayList<>();
         addSiblings(siblings, document, path, field.shown());
         field.hidden().forEach(node -> addSiblings(siblings, document, path, node));

@@ -269,7 +269,7 @@ public class DocumentRow implements Row {
         private void visit(Node.Branch map, Path parent) {
             for (int i = 0; i < map.size(); i++) {
                 Path path = parent.child(map.name(i));
-                List<Sibling> siblings = document.siblings(path);
+                List<Sibling> siblings = document.siblings(path, map.field(i));
                 if (isConflict(siblings) && !isPosition(map, path)) {
                     entries.add(Value.Struct.builder()
                             .put(
