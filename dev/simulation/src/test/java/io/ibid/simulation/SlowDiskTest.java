@@ -2,6 +2,7 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
  */
 class SlowDiskTest extends SessionFixture {
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";
+    private static final String BIKES = "SELECT * FROM `bikes`";
 
     private void begin() {
         server = lab.peer(true);
@@ -47,6 +49,29 @@ class SlowDiskTest extends SessionFixture {
         lab.run(20);
         breakTheLinkAndPaintRed(1);
         assertThat(colors(1)).containsExactly("red");
+    }
+
+    @Test
+    void the_late_token_of_an_empty_unit_does_not_replace_that_of_the_unit_in_flight() {
+        begin();
+        lab.write(server, t -> Lab.insert(t, "bikes", "b", "n", 1));
+        lab.start(device, List.of(server), CARS);
+        lab.run(20_000);
+        lab.sent.clear();
+        lab.write(server, t -> Lab.insert(t, "notes", "n", "n", 1));
+        while (!lab.labels().contains("ACK")) {
+            lab.run(10);
+        }
+
+        lab.run(SyncThreshold.TOKEN_SAVE_MS.value() - 100);
+        lab.subscribe(device, BIKES);
+        lab.run(20_000);
+        device.die(true);
+        lab.sent.clear();
+        lab.start(device, List.of(server), CARS, BIKES);
+        lab.run(20_000);
+
+        assertThat(lab.labels()).contains("RESUME").noneMatch(label -> label.startsWith("RECON"));
     }
 
     @Test

@@ -64,10 +64,7 @@ final class TokenTracker {
 
     TokenTracker(ReceiveContext context) {
         this.context = context;
-        this.saveTimer = new CoalescingTimer(context.env().timers(), () -> {
-            SyncThreshold.TOKEN_SAVE_MS.expired();
-            save();
-        });
+        this.saveTimer = new CoalescingTimer(context.env().timers(), this::onSaveDue);
     }
 
     /** Starts from the token that an earlier session of this process has left, or else from the stored one. */
@@ -339,6 +336,16 @@ final class TokenTracker {
         }
         current = token == null ? null : dropParkedIfEvicted(token, token);
         context.progress().setToken(context.remote(), current);
+    }
+
+    /** A write in flight has a newer token, which this one must not overwrite. */
+    private void onSaveDue() {
+        SyncThreshold.TOKEN_SAVE_MS.expired();
+        if (!context.registry().isApplying(context.sender())) {
+            save();
+        } else if (unsaved != null && !context.session().isEnded()) {
+            saveTimer.schedule(SyncThreshold.TOKEN_SAVE_MS.startTimer());
+        }
     }
 
     private void save() {
