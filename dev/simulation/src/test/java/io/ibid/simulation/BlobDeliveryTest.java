@@ -708,6 +708,25 @@ class BlobDeliveryTest {
                 () -> undelivered(relay).isEmpty() && undelivered(gateway).isEmpty(), 20_000);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_offer_that_a_till_has_left_at_a_relay_does_not_block_its_next_route(boolean reachesServer) {
+        Fixture fixture = new Fixture(Lab.slow(100_000));
+        SimulatedPeer gateway = fixture.device(Permissions.ALL);
+        SimulatedPeer relay = fixture.device(Permissions.ALL);
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        fixture.lab.subscribe(gateway, ALL_PHOTOS);
+        fixture.lab.subscribe(relay, ALL_PHOTOS);
+        fixture.connect(relay, gateway);
+        fixture.connect(gateway, fixture.server);
+        Blob photo = leaveBehind(fixture, till, relay, "north/1");
+
+        // Nobody may ask this login for the photo, unless it has offered it.
+        fixture.logIn(till, "a", SimulatedAuthority.permit(PHOTOS, "false", "true"));
+        fixture.connect(till, reachesServer ? fixture.server : gateway);
+        fixture.awaitDelivery(till, photo);
+    }
+
     @Test
     void without_a_server_a_peer_takes_over_the_blob_of_an_evicted_document() {
         Fixture fixture = new Fixture();

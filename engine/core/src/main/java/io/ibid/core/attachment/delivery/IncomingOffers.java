@@ -2,6 +2,7 @@ package io.ibid.core.attachment.delivery;
 
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_ACCEPTED_OFFERS;
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_OFFERS_IN_FLIGHT;
+import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_STALL_MS;
 import static io.ibid.core.threshold.ChannelThreshold.AUTO_FETCH_STALL_MS;
 
 import io.ibid.core.attachment.fetch.AttachmentPeer;
@@ -81,8 +82,11 @@ final class IncomingOffers {
         }
         Accepted earlier = find(offer.id(), offer.document());
         if (earlier != null && !earlier.peer.name().equals(peer.name())) {
-            send(peer, offer, Outcome.DECLINED); // it has come by another way already, or in a circle
-            return;
+            if (!isStalled(earlier)) {
+                send(peer, offer, Outcome.DECLINED); // it has come by another way already, or in a circle
+                return;
+            }
+            send(earlier.peer, earlier.offer, Outcome.DECLINED);
         }
         if (earlier != null) {
             remove(earlier);
@@ -94,6 +98,12 @@ final class IncomingOffers {
         if (earlier != null) {
             fetches.cancel(offer.id(), earlier); // only now, so that a running fetch continues
         }
+    }
+
+    /** No message withdraws an offer, so one that a relay has forwarded stays after its sender has left that relay. */
+    private boolean isStalled(Accepted offered) {
+        long progressMs = Math.max(offered.sinceMs, fetches.lastDataMs(offered.offer.id()));
+        return ATTACHMENT_STALL_MS.isReachedBy(fetches.now() - progressMs);
     }
 
     /** Returns the outcome for the receipt, or null if the offer is accepted and its receipt follows later. */

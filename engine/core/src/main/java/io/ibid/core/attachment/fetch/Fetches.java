@@ -260,7 +260,7 @@ public final class Fetches {
     }
 
     /** Returns the time at which the last piece of the blob arrived. */
-    long lastDataMs(AttachmentId id) {
+    public long lastDataMs(AttachmentId id) {
         Fetch fetch = byId.get(id);
         return fetch == null ? Long.MIN_VALUE : fetch.lastDataMs;
     }
