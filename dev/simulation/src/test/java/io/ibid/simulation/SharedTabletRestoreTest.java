@@ -95,6 +95,20 @@ class SharedTabletRestoreTest {
     }
 
     @Test
+    void the_order_stays_its_authors_work_although_the_next_user_may_write_it_too() {
+        SimulatedPeer tablet = deliver(DAY_MS, true);
+        logIn(tablet, CrewLab.PURSER);
+
+        restoreAndConnect(tablet, true);
+
+        assertThat(total(server, ORDER)).isEqualTo("300");
+        try (Published now = database(tablet).published()) {
+            assertThat(now.retained().delivered(CrewLab.order(ORDER)).author()).isEqualTo("bob");
+        }
+        crew.assertQuiet();
+    }
+
+    @Test
     void the_stranger_never_sees_the_order() {
         SimulatedPeer tablet = deliver(DAY_MS, false);
         logIn(tablet, STRANGER);

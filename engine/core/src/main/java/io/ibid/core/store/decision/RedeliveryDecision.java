@@ -116,7 +116,7 @@ public final class RedeliveryDecision implements Decision {
         }
     }
 
-    /** Chooses the user who retains a copy: the present one if that login may send it, and otherwise its author. */
+    /** Chooses the user who retains a copy: its author if that user may write it, and otherwise the present one. */
     private final class Senders {
         private final Image image;
         private final HiddenCopies copies;
@@ -137,12 +137,11 @@ public final class RedeliveryDecision implements Decision {
             if (!entry.hasCopy() || !delivery.endsAtServer(key.collection())) {
                 return false;
             }
-            if (present.mayRead(key.collection(), key.id()) && present.mayWrite(key.collection(), key.id())) {
-                return redelivered.add(new Change.Redeliver(key, copies.presentUser()));
-            }
             LoginTable.User author = entry.isAtServer() ? authors.formerUser(entry.author()) : null;
             if (author == null || !rightsOf(author).mayWrite(key.collection(), key.id())) {
-                return false;
+                return present.mayRead(key.collection(), key.id())
+                        && present.mayWrite(key.collection(), key.id())
+                        && redelivered.add(new Change.Redeliver(key, copies.presentUser()));
             }
             // Like all work of a user who has left, the copy is suspended.
             if (copies.suspension(author.number(), key) == null) {
