@@ -1,5 +1,7 @@
 package io.ibid.simulation;
 
+import io.ibid.core.attachment.fetch.BlobCodec;
+import io.ibid.core.channel.ChannelId;
 import io.ibid.simulation.network.VirtualTime;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -15,7 +17,7 @@ final class Quiescence {
     private final VirtualTime time;
     private final BooleanSupplier isAnythingStaged;
     private final LongSupplier lastBuildStepUs;
-    private long lastCommitUs;
+    private long lastProgressUs;
     private long lastPeerInfoUs = NEVER;
 
     /** @param lastBuildStepUs when a peer last built tables. A unit of any size makes one commit, so only that shows its progress */
@@ -26,7 +28,14 @@ final class Quiescence {
     }
 
     void onCommit() {
-        lastCommitUs = time.nowUs();
+        lastProgressUs = time.nowUs();
+    }
+
+    /** The transfer of an attachment commits only at its end, so each piece counts as progress. */
+    void onFrame(byte[] frame) {
+        if (frame[0] == ChannelId.ATTACHMENTS.number() && frame[ChannelId.HEADER_BYTES] == BlobCodec.DATA) {
+            lastProgressUs = time.nowUs();
+        }
     }
 
     /** A device commits its peer info on a timer, however long it has been calm. */
@@ -50,7 +59,7 @@ final class Quiescence {
 
     private boolean isActive() {
         return isAnythingStaged.getAsBoolean()
-                || time.nowUs() - Math.max(lastCommitUs, lastBuildStepUs.getAsLong()) < QUIET_US;
+                || time.nowUs() - Math.max(lastProgressUs, lastBuildStepUs.getAsLong()) < QUIET_US;
     }
 
     /**

@@ -250,7 +250,8 @@ public final class SimulationRun implements Simulation {
             connected.accept(connection);
             return isAbsent(peer(connection.from()))
                     ? frame -> {}
-                    : seen.reader(message -> onMessage.accept(connection, message));
+                    : seen.reader(message -> onMessage.accept(connection, message))
+                            .andThen(quiescence::onFrame);
         });
     }
 

@@ -3,6 +3,7 @@ package io.ibid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.attachment.Attachments;
+import io.ibid.core.attachment.fetch.BlobCodec;
 import io.ibid.core.attachment.fetch.FetchListener;
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.attachment.store.Upload;
@@ -27,7 +28,6 @@ final class AttachmentLab {
 
     private static final int CHANNEL = 2;
     private static final int ASK = 7;
-    private static final int DATA = 8;
 
     final Lab lab;
     /** The bytes of attachment data by "from>to". */
@@ -51,7 +51,7 @@ final class AttachmentLab {
             if (frame[0] == CHANNEL) {
                 frames.add(from + ">" + to);
             }
-            if (frame[0] == CHANNEL && frame[2] == DATA) {
+            if (frame[0] == CHANNEL && frame[2] == BlobCodec.DATA) {
                 flowed.merge(from + ">" + to, (long) frame.length, Long::sum);
                 if (liars.contains(new HostilePeer(from))) {
                     frame[frame.length - 1] ^= 1;

@@ -2,6 +2,8 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.attachment.fetch.BlobCodec;
+import io.ibid.core.channel.ChannelId;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.network.VirtualTime;
@@ -26,6 +28,18 @@ class QuiescenceTest extends SessionFixture {
         quiescence.await(60 * SECOND_US, 0);
 
         assertThat(time.nowUs()).isBetween(buildsUntilUs + Quiescence.QUIET_US, 30 * SECOND_US);
+    }
+
+    @Test
+    void a_device_that_sends_an_attachment_is_not_quiet() {
+        byte[] piece = ChannelId.ATTACHMENTS.newFrame(3).u8(BlobCodec.DATA).toByteArray();
+        for (int second = 4; second <= 12; second += 4) {
+            time.after(second * SECOND_US, () -> quiescence.onFrame(piece));
+        }
+
+        quiescence.await(60 * SECOND_US, 0);
+
+        assertThat(time.nowUs()).isBetween(12 * SECOND_US + Quiescence.QUIET_US, 30 * SECOND_US);
     }
 
     @Test

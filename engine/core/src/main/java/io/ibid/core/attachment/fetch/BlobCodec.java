@@ -35,7 +35,7 @@ public final class BlobCodec {
     private static final int ASK_HASHES = 5;
     private static final int HASHES = 6;
     private static final int ASK = 7;
-    private static final int DATA = 8;
+    public static final int DATA = 8;
     private static final int ASK_VOUCH = 192;
     private static final int VOUCH = 193;
     private static final int OFFER = 194;
