@@ -25,6 +25,7 @@ import io.ibid.simulation.population.SimulatedQuery;
 import io.ibid.simulation.population.User;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -367,6 +368,39 @@ class ExemptionTest {
     }
 
     /** Lets the device lose the first question, in a folder of which the oracle does not know that it is a backup. */
+    private void seedOpenQuestionLocally() {
+        Value.Struct open = Value.Struct.builder()
+                .put("_id", Value.of(FIRST))
+                .put(SimulatedQuery.KIND_FIELD, Value.of(0))
+                .build();
+        run.write(device, t -> t.seed("questions", open, Typing.FLEXIBLE, any -> false));
+    }
+
+    @Test
+    void a_match_by_a_local_initial_document_is_exempt_until_the_daily_comparison() {
+        connectByKind();
+        seedOpenQuestionLocally();
+        setKind(server, FIRST, 1);
+        run.requireCaughtUp(server, device);
+
+        run.lab.peers.forEach(peer -> peer.jumpClock(TimeUnit.HOURS.toMillis(30)));
+        device.die(false);
+        run.start(device, List.of(OPEN, ANSWERS));
+        run.lab.run(120_000);
+        assertThat(Lab.field(device, "questions", FIRST, SimulatedQuery.KIND_FIELD))
+                .isEqualTo("1");
+    }
+
+    @Test
+    void a_local_initial_document_does_not_exempt_a_version_that_matches_at_the_sender() {
+        connectByKind();
+        run.deafen(device, OPEN);
+        seedOpenQuestionLocally();
+        setKind(server, FIRST, 0);
+
+        assertViolates("I4", () -> run.requireCaughtUp(server, device));
+    }
+
     private void loseQuestion(Consumer<Published> excuse) {
         lose(() -> run.ask(server, FIRST), excuse);
     }

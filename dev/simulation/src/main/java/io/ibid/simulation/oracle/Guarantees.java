@@ -515,10 +515,12 @@ public final class Guarantees {
 
     /**
      * Returns whether the receiver's subscriptions select the document now. For a query by kind, the receiver's own
-     * version decides if there is one, because a document that no longer matches there gets no further updates.
+     * version decides if there is one, because a document that no longer matches there gets no further updates. A
+     * local seed does not decide, since no sender learns of it.
      */
     boolean wants(int receiver, Record has, @Nullable Record gets) {
-        return isSelectedByTenant(receiver, has) || isSelected(subscribed(receiver), gets == null ? has : gets);
+        return isSelectedByTenant(receiver, has)
+                || isSelected(subscribed(receiver), gets == null || gets.isLocalSeed() ? has : gets);
     }
 
     private boolean isSelectedByTenant(int peer, Record has) {

@@ -39,7 +39,8 @@ final class ContinuityOracle {
     /** When the user has last changed, or the store was restored. */
     private long resetUs;
 
-    private long lastLoginMs;
+    /** By user: the time of the login behind the last credential. */
+    private final Map<String, Long> lastLoginMs = new HashMap<>();
 
     /** The device has acknowledged the server's state of this time, under its present user. */
     private long informedUs = NEVER;
@@ -85,11 +86,11 @@ final class ContinuityOracle {
     }
 
     void onIssued(Grant credential) {
-        if (credential.issuedAtMs() < lastLoginMs) {
+        String holder = credential.userId();
+        Long beforeMs = lastLoginMs.put(holder, credential.issuedAtMs());
+        if (beforeMs != null && credential.issuedAtMs() < beforeMs) {
             reset(); // the server's clock went back, and only a later login renews a session
         }
-        lastLoginMs = credential.issuedAtMs();
-        String holder = credential.userId();
         history.onEvaluated(holder);
         long floodedUs = TeamSchema.floodOf(holder).stream()
                 .mapToLong(key -> history.earliestSeniorityUs(holder, key))

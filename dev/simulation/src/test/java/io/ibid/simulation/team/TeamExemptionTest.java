@@ -210,6 +210,30 @@ class TeamExemptionTest {
         assertReports("M6");
     }
 
+    @Test
+    void only_a_login_that_is_dated_before_the_same_users_last_one_may_end_the_session() {
+        start(OptionalCapabilities.ALL);
+        ContinuityOracle oracle = fleet.server().continuityOf(device);
+        Message fault = new Message.Fault(FaultCode.RIGHTS, "planted", 0);
+        issue(oracle, ANN, 30);
+        issue(oracle, "bob", 10);
+        ContinuityOracle.Uplink uplink = oracle.onConnected(Map.of());
+        issue(oracle, ANN, 20);
+        uplink.onServerSent(fault);
+        checks.throwFirst();
+
+        uplink = oracle.onConnected(Map.of());
+        issue(oracle, "bob", 15);
+        issue(oracle, ANN, 21);
+        uplink.onServerSent(fault);
+        assertReports("M6");
+    }
+
+    private void issue(ContinuityOracle oracle, String user, long atMs) {
+        oracle.onIssued(new Grant(user, Permissions.ALL, Value.Struct.EMPTY, false, atMs, Grant.NEVER));
+        run(1);
+    }
+
     // ---- M8
 
     @Test
