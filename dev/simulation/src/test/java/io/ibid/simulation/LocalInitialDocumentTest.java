@@ -3,6 +3,7 @@ package io.ibid.simulation;
 import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.read.Published;
@@ -142,6 +143,27 @@ class LocalInitialDocumentTest {
         lab.run(3_000);
 
         assertThat(Shops.text(server, ID)).isEqualTo(TEXT);
+    }
+
+    @Test
+    void a_power_cut_during_a_change_of_user_does_not_leave_the_former_users_default_visible() {
+        gainAllRights();
+        Value.Struct document =
+                Value.Struct.builder().put("_id", Value.of("b/anna")).build();
+        lab.write(till, t -> t.seed(PHOTOS, document, Typing.FLEXIBLE, id -> true));
+        lab.run(20);
+        assertThat(Lab.knows(server, PHOTOS, "b/anna")).isTrue();
+
+        long before = Lab.head(till);
+        till.logIn(new Grant("ben", Shops.of("a"), Value.Struct.EMPTY, false, shops.wallMs(), Grant.NEVER));
+        while (Lab.head(till) == before) {
+            lab.time.runUntil(lab.time.nowUs() + 1);
+        }
+        till.die(true); // the acknowledgement is not saved yet, and the sweep has not run
+        lab.start(till, List.of(), AttachmentLab.ALL_PHOTOS);
+        lab.run(3_000);
+
+        assertThat(Lab.knows(till, PHOTOS, "b/anna")).isFalse();
     }
 
     @Test

@@ -143,7 +143,8 @@ public final class LoginDecision {
 
     /** Returns the change that writes the puts, and keeps the seeds local that this login may not deliver. */
     private Change keepForbiddenSeedsLocal(Head head, List<SidePut> puts) {
-        List<DocumentKey> seeds = ForbiddenSeeds.find(head.newest(), delivery, permissions, 0);
+        List<DocumentKey> seeds =
+                ForbiddenSeeds.find(head.newest(), delivery, permissions, LoginTable.presentSince(head.image()));
         if (seeds.isEmpty()) {
             return write(head, puts);
         }
