@@ -1,6 +1,7 @@
 package io.ibid.bench.scaling;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
@@ -78,9 +79,10 @@ final class ScalingBenchmarkTest {
                 .toList()
                 .toString();
         try (ServerClient server = new ServerClient(folder)) {
-            assertThat(server.count(
-                            "system:all_collections WHERE datasource = 'system' AND name != 'logs' AND name NOT IN "
-                                    + measured))
+            assertThatThrownBy(() -> server.count("system:data_sync_info"))
+                    .hasMessageContaining("not available on a server");
+            assertThat(server.count("system:all_collections WHERE datasource = 'system'"
+                            + " AND name NOT IN ['logs', 'data_sync_info'] AND name NOT IN " + measured))
                     .isZero();
         }
     }
