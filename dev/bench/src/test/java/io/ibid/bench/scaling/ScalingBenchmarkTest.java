@@ -8,6 +8,7 @@ import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
+import io.ibid.bench.scaling.StatementClient.Action;
 import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.plan.StatementKind;
 import io.ibid.core.query.syntax.Parser;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,7 +81,7 @@ final class ScalingBenchmarkTest {
                 .toList()
                 .toString();
         try (ServerClient server = new ServerClient(folder)) {
-            assertThatThrownBy(() -> server.count("system:data_sync_info"))
+            assertThatThrownBy(() -> server.perform(Action.EXECUTE, "SELECT * FROM system:data_sync_info", Map.of()))
                     .hasMessageContaining("not available on a server");
             assertThat(server.count("system:all_collections WHERE datasource = 'system'"
                             + " AND name NOT IN ['logs', 'data_sync_info'] AND name NOT IN " + measured))
