@@ -34,6 +34,7 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Disk;
 import io.ibid.simulation.machine.OptionalCapabilities;
+import io.ibid.simulation.machine.PowerCutStorage.Fault;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
@@ -831,6 +832,26 @@ class BlobDeliveryTest {
         fixture.runUntil(() -> Lab.knows(restored, PHOTOS, "p"), 5_000);
         fixture.evict(till, "p");
         fixture.runUntil(() -> stores(restored, photo), 20_000);
+    }
+
+    @Test
+    void a_till_whose_disk_was_full_when_it_met_another_server_store_still_offers_its_blobs() {
+        Fixture fixture = new Fixture();
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        Blob photo = fixture.photos.share(till, bytes(1_000));
+        fixture.connect(till, fixture.server);
+        fixture.awaitDelivery(till, photo);
+        fixture.disconnect(till, fixture.server);
+        SimulatedPeer restored = fixture.lab.peer(true);
+        restored.logIn(Grant.SERVER);
+        fixture.startServer(restored, /* fetches= */ false);
+
+        till.disk().inject(Fault.DISK_FULL);
+        fixture.connect(till, restored);
+        fixture.lab.run(3_000);
+        till.disk().repair();
+
+        fixture.runUntil(() -> stores(restored, photo), 60_000);
     }
 
     @Tag("slow")

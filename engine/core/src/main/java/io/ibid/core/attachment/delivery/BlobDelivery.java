@@ -43,7 +43,8 @@ public final class BlobDelivery implements DeliveryHooks {
         this.fetches = fetches;
         this.destinations = destinations;
         this.routes = new Routes(destinations, fetches);
-        this.undelivered = new UndeliveredBlobs(published, writer, destinations, fetches.collector::discard);
+        this.undelivered = new UndeliveredBlobs(
+                published, writer, fetches.inventory.env.timers(), destinations, fetches.collector::discard);
         this.outgoing = new OutgoingOffers(fetches, published, destinations, routes, undelivered);
         this.incoming = new IncomingOffers(fetches, published, destinations, routes, pins, fetches.collector);
     }
@@ -155,6 +156,7 @@ public final class BlobDelivery implements DeliveryHooks {
 
     public void close() {
         outgoing.close();
+        undelivered.close();
     }
 
     public boolean hides(AttachmentId id) {

@@ -4,11 +4,14 @@ import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_SCAN_ROWS;
 
 import io.ibid.core.attachment.fetch.BlobMessage;
 import io.ibid.core.attachment.store.Inventory;
+import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.image.BlobTable;
@@ -36,6 +39,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /**
  * Maintains the {@link UndeliveredBlobTable}: adds the entries that no local commit adds, and removes those that are
@@ -50,11 +54,17 @@ import org.slf4j.Logger;
  */
 final class UndeliveredBlobs {
     private static final Logger log = Logs.of(UndeliveredBlobs.class);
+    private static final long RETRY_MS = 2_000;
 
     private final Supplier<Published> published;
     private final Writer writer;
     private final Destinations destinations;
     private final Consumer<AttachmentId> discard;
+
+    /** The writes that the storage has rejected, and that no later event would repeat. */
+    private final List<Runnable> retries = new ArrayList<>();
+
+    private final CoalescingTimer retryTimer;
 
     /**
      * The audits that found no blob. They are written with the first one, so that a store without attachments writes
@@ -64,7 +74,12 @@ final class UndeliveredBlobs {
 
     /** @param discard deletes a blob that is no longer needed */
     UndeliveredBlobs(
-            Supplier<Published> published, Writer writer, Destinations destinations, Consumer<AttachmentId> discard) {
+            Supplier<Published> published,
+            Writer writer,
+            Timers timers,
+            Destinations destinations,
+            Consumer<AttachmentId> discard) {
+        this.retryTimer = new CoalescingTimer(timers, this::retry);
         this.published = published;
         this.writer = writer;
         this.destinations = destinations;
@@ -77,7 +92,8 @@ final class UndeliveredBlobs {
      */
     void listLoss(AttachmentId id, IbidException damage) {
         String detail = String.valueOf(damage.getMessage());
-        writer.submit(
+        submitUntilWritten(
+                "Listing the loss of the attachment " + id,
                 head -> {
                     List<Loss> losses = new ArrayList<>();
                     new UndeliveredBlobTable(head.newest().image()).first(id, entry -> !losses.add(entry.loss(detail)));
@@ -88,11 +104,33 @@ final class UndeliveredBlobs {
                                             .withUndelivered(false))
                                     : losses);
                 },
-                decided -> {
-                    if (decided instanceof Decided.Failed(Throwable cause)) {
-                        log.warn("Listing the loss of the attachment {} failed: {}", id, cause.getMessage());
-                    }
-                });
+                () -> {});
+    }
+
+    private void submitUntilWritten(String subject, Decision decision, Runnable done) {
+        submitUntilWritten(subject, decision, Level.WARN, done);
+    }
+
+    private void submitUntilWritten(String subject, Decision decision, Level level, Runnable done) {
+        writer.submit(decision, decided -> {
+            if (decided instanceof Decided.Failed(Throwable cause)) {
+                log.atLevel(level).log("{} failed, and will be retried: {}", subject, cause.getMessage());
+                retries.add(() -> submitUntilWritten(subject, decision, Level.DEBUG, done));
+                retryTimer.schedule(RETRY_MS);
+            } else {
+                done.run();
+            }
+        });
+    }
+
+    private void retry() {
+        List<Runnable> due = List.copyOf(retries);
+        retries.clear();
+        due.forEach(Runnable::run);
+    }
+
+    void close() {
+        retryTimer.cancel();
     }
 
     /** Audits the blobs, unless that was done for this occasion. The callback runs only if an audit was written. */
@@ -106,17 +144,15 @@ final class UndeliveredBlobs {
             emptyAudits.add(occasion);
             return;
         }
-        writer.submit(head -> audit(head, occasion), decided -> {
-            if (decided instanceof Decided.Failed(Throwable cause)) {
-                log.warn("Recording which attachments a server may lack failed: {}", cause.getMessage());
-            }
-            done.run();
-        });
+        submitUntilWritten("Recording which attachments a server may lack", head -> audit(head, occasion), done);
     }
 
     /** Holds the write lock throughout, so that no eviction can overtake the audit. */
     private static Change audit(Head head, byte[] occasion) {
         Published newest = head.newest();
+        if (new UndeliveredBlobTable(newest.image()).wasAudited(occasion)) {
+            return Change.NOTHING; // by a later session, before this retry
+        }
         List<SidePut> puts = new ArrayList<>(List.of(UndeliveredBlobTable.audit(occasion)));
         AttachmentId last = null;
         List<BlobTable.Entry> page;
