@@ -474,6 +474,15 @@ public final class ShopOracle {
         return null;
     }
 
+    /** One user's late work may bring the server the token of another one's attachment, whose data then follows. */
+    public @Nullable Violation blobInTransfer() {
+        return writes.stream()
+                .filter(write -> !oracle.isLost(write.transaction) && isOwed(write) && lacksBlob(write))
+                .map(write -> new Violation("I16", "the server lacks the content of " + write))
+                .findFirst()
+                .orElse(null);
+    }
+
     private boolean lacksBlob(Write write) {
         return write.blob != null && lacksBlob(write, write.blob);
     }

@@ -357,6 +357,7 @@ public final class ShopDay {
             await(() -> oracle.retained(waiting));
         }
         await(oracle::silentlyLost);
+        await(oracle::blobInTransfer);
         return hasLoggedIn;
     }
 
