@@ -260,6 +260,27 @@ class RestoredServerTest {
         assertThat(shop.done("2")).isEqualTo("1");
     }
 
+    @Test
+    void a_power_cut_at_the_moment_of_the_eviction_hides_no_silent_rollback() {
+        SimulatedPeer newcomer = shop.fixture.device(Permissions.ALL);
+        shop.fixture.connect(newcomer, shop.server);
+        shop.lab.write(newcomer, t -> Lab.insert(t, "orders", "2", "done", 1));
+        shop.lab.run(1_000);
+        long before = Lab.head(newcomer);
+        shop.lab.begin(newcomer, t -> Lab.evict(t, "orders", "2"));
+        while (Lab.head(newcomer) == before) {
+            shop.lab.time.runUntil(shop.lab.time.nowUs() + 1);
+        }
+        newcomer.die(true);
+        shop.fixture.start(newcomer);
+
+        shop.restore(false);
+        shop.fixture.connect(newcomer, shop.server);
+        shop.lab.run(10_000);
+
+        assertThat(shop.done("2")).isEqualTo("1");
+    }
+
     /** The backup has no token for the till, and the till has too many evictions to show its own. */
     @Test
     void a_silent_rollback_to_before_the_first_delivery_is_noticed_without_any_token() {

@@ -51,7 +51,7 @@ public record ReleaseDecision(
                 : new Change.Local(
                         head.tick(),
                         releases,
-                        List.of(),
+                        keeper.puts(),
                         head.effects(head.image().identity().epoch()));
     }
 }

@@ -909,6 +909,7 @@ public final class Transaction implements Target {
             Pending pending = pendings.get(key);
             return pending != null && (pending.isChanged() || pending.evicted() != null);
         });
+        sidePuts.addAll(keeper.puts());
         sealed = true;
         return SealedDocuments.after(releases, SealedDocuments.of(pendings, image, writer, hlc, epochAuthor));
     }

@@ -1,9 +1,11 @@
 package io.ibid.core.store.hidden;
 
+import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,14 @@ public interface DeliveryStatus {
 
     /** Whether changes of the collection are meant to reach a remote peer. */
     boolean isExpected(String collection);
+
+    /**
+     * Returns the writes that record what the servers have acknowledged. They go with each delivered eviction, since only
+     * they show after a crash that a server has lost the document.
+     */
+    default List<SidePut> acknowledgementsAtEviction() {
+        return List.of();
+    }
 
     /** Whether changes of the collection are delivered only once a server has them. */
     default boolean endsAtServer(String collection) {

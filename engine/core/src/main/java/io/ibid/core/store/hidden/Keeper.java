@@ -10,6 +10,7 @@ import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.FormerIdentities;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.record.DocumentKey;
@@ -209,6 +210,11 @@ public final class Keeper {
 
     private @Nullable KeptEviction keepVersion(long commit) {
         return tryReserve(0) ? new KeptEviction(wallMs, commit, true, Extent.VERSION) : null;
+    }
+
+    /** Returns the writes that must accompany what has been kept. */
+    public List<SidePut> puts() {
+        return documents == 0 ? List.of() : delivery.acknowledgementsAtEviction();
     }
 
     /** Counts one more entry, with a copy of this size, if both fit. */

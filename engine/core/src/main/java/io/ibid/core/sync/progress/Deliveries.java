@@ -74,6 +74,9 @@ public final class Deliveries implements DeliveryStatus {
     /** The local state that says that the app has opened the store with a server, which it may never have reached. */
     private static final String HAS_SERVER = "has a server";
 
+    /** The namespace of the local state that has a commit for each server; see {@link #acknowledgementsAtEviction}. */
+    private static final String ACKNOWLEDGED_AT_EVICTION = "acknowledged at eviction";
+
     private final boolean isServer;
     private final SetAsideIndex setAside;
     private final Clock clock;
@@ -358,6 +361,23 @@ public final class Deliveries implements DeliveryStatus {
                 savedRights.save(rights);
             }
         }
+    }
+
+    @Override
+    public List<SidePut> acknowledgementsAtEviction() {
+        return acks.entrySet().stream()
+                .filter(each -> each.getValue().isServer && each.getValue().commit > 0)
+                .map(each -> LocalStateTable.put(
+                        ACKNOWLEDGED_AT_EVICTION, each.getKey().toString(), Value.of(each.getValue().commit)))
+                .toList();
+    }
+
+    /** Returns the commit that the server had acknowledged at the last delivered eviction; 0 for none. */
+    static long acknowledgedAtEviction(Snapshot snapshot, PeerKey server) {
+        return LocalStateTable.get(snapshot, ACKNOWLEDGED_AT_EVICTION, server.toString())
+                        instanceof Value.Int(long commit)
+                ? commit
+                : 0;
     }
 
     private void saveScopes() {

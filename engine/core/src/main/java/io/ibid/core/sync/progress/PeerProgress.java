@@ -57,6 +57,9 @@ public final class PeerProgress {
      */
     private long acknowledged;
 
+    /** A server's acknowledgement as of an earlier process's last eviction, which a crash may have left ahead of the row. */
+    private long acknowledgedAtEviction;
+
     /** Like {@link #acknowledged} and never greater, but a sign of a rollback takes it back. Not stored. */
     private long intact;
 
@@ -140,6 +143,9 @@ public final class PeerProgress {
         PeerProgress progress = new PeerProgress(registry, PeerKey.of(row.peerKey()), row.storeId());
         progress.isServer = row.isServer();
         progress.acknowledged = row.commit();
+        progress.acknowledgedAtEviction = row.isServer()
+                ? Deliveries.acknowledgedAtEviction(opened.image().snapshot(), progress.key)
+                : 0;
         progress.intact = row.commit();
         progress.setAside = SetAside.load(row, opened);
         progress.lastReceivedMs = row.lastReceivedMs();
@@ -169,6 +175,7 @@ public final class PeerProgress {
             // The peer was restored, and may have lost documents that its former store had.
             storeId = remote.storeId();
             acknowledged = 0;
+            acknowledgedAtEviction = 0;
             intact = 0;
             received = ReceivedCommits.NONE;
             delivered = 0;
@@ -272,8 +279,9 @@ public final class PeerProgress {
      */
     public boolean mayHaveRolledBack(long resumedCommit) {
         boolean isRepeated = resumedCommit == 0 && hasResumedWithoutToken;
-        hasResumedWithoutToken = resumedCommit == 0 && acknowledged() > 0;
-        return resumedCommit < acknowledged() && !isRepeated;
+        long expected = Math.max(acknowledged, acknowledgedAtEviction);
+        hasResumedWithoutToken = resumedCommit == 0 && expected > 0;
+        return resumedCommit < expected && !isRepeated;
     }
 
     /** Records that the peer may lack our commits after this one, until it acknowledges them again. */

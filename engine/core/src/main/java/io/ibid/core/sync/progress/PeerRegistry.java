@@ -168,8 +168,7 @@ public final class PeerRegistry {
     /** Updates the set-aside documents, because a commit may have evicted some or brought refused ones. */
     public void onCommit(Commit commit) {
         if (commit.evicts()) {
-            // After a crash, only the stored acknowledgement shows that a server has lost a document that was evicted
-            // here.
+            // A release may be decided before its ACK is recorded, and then stores an older acknowledgement itself.
             save(PeerProgress::isServer);
         }
         if (commit.evicts() || commit.origin() != null) {
