@@ -108,6 +108,45 @@ class SharedTabletRestoreTest {
         crew.assertQuiet();
     }
 
+    /** The tablet learns that the server has lost the order, and the link breaks before the order has crossed it. */
+    private SimulatedPeer purserLearnsOfTheLoss() {
+        SimulatedPeer tablet = deliver(DAY_MS, false);
+        logIn(tablet, CrewLab.PURSER);
+        server.die(false);
+        server.restore(backup.copy(2), /* isNoticed= */ true);
+        lab.start(server, List.of());
+        database(tablet).sync().connect(server.address());
+        while (database(tablet).sync().status().undeliveredWork().isEmpty()) {
+            lab.time.runUntil(lab.time.nowUs() + 1);
+        }
+        crew.disconnect(tablet, server);
+        assertThat(total(server, ORDER)).isEqualTo("nothing");
+        return tablet;
+    }
+
+    @Test
+    void the_next_user_does_not_give_up_the_lost_order() {
+        SimulatedPeer tablet = purserLearnsOfTheLoss();
+
+        lab.write(tablet, t -> Lab.giveUp(t, ORDERS, ORDER));
+        crew.connect(tablet, server);
+        lab.run(5_000);
+
+        assertThat(total(server, ORDER)).isEqualTo("300");
+    }
+
+    @Test
+    void the_next_users_edit_of_the_lost_order_counts_as_merged_with_a_colleagues_work() {
+        SimulatedPeer tablet = purserLearnsOfTheLoss();
+        lab.write(tablet, t -> Lab.set(t, ORDERS, ORDER, "note", "paid"));
+
+        lab.write(tablet, t -> {
+            assertThat(t.isMergedWithCarried(ORDERS, CrewLab.order(ORDER).id(), null))
+                    .isTrue();
+            Lab.set(t, ORDERS, ORDER, "note", "checked");
+        });
+    }
+
     @Test
     void the_stranger_never_sees_the_order() {
         SimulatedPeer tablet = deliver(DAY_MS, false);

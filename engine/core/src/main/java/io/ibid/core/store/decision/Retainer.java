@@ -219,6 +219,11 @@ final class Retainer {
         return pending.base != null && own.isUndelivered(pending.base);
     }
 
+    /** Whether such a change is the present user's. */
+    boolean hasStoredWork(Pending pending) {
+        return isStoredUndelivered(pending) && !isOfEarlierUsers(pending);
+    }
+
     /**
      * Returns the hidden copy that a write of the document continues from, so that it needs no new author; null for
      * none. A copy that a login has hidden, or that an earlier user has left, must not show its values that way.
@@ -304,15 +309,15 @@ final class Retainer {
                         .orElse(-1);
     }
 
-    /** Whether giving up the user's work on the document would discard changes of other devices that no server has. */
+    /** Whether giving up the user's work on the document would discard changes of others that no server has. */
     boolean isMergedWithUnconfirmed(Pending pending, int user) {
         DeliveryStatus delivery = retention.delivery();
         long confirmedUpTo = Math.max(delivery.settledUpTo(pending.key), delivery.keptForReviewUpTo(pending.key));
         if (user == presentUser()
                 && pending.base != null
-                && isStoredUndelivered(pending)
+                && hasStoredWork(pending)
                 && (endsWithUnconfirmedArrival(pending)
-                        || custody.hasUnconfirmedChangesOfOthers(pending.base, confirmedUpTo))) {
+                        || custody.hasUnconfirmedChangesOfOthers(pending.base, user, confirmedUpTo))) {
             return true;
         }
         Record copy = user < 0 ? null : stored.get(user, pending.key);
@@ -324,7 +329,7 @@ final class Retainer {
         if (suspension != null && (user != presentUser() || !isRefused(pending))) {
             confirmedUpTo = Math.min(confirmedUpTo, suspension.after());
         }
-        return custody.hasUnconfirmedChangesOfOthers(copy, confirmedUpTo);
+        return custody.hasUnconfirmedChangesOfOthers(copy, user, confirmedUpTo);
     }
 
     /** See {@link Custody#endsWithUnconfirmedArrival}. */

@@ -612,19 +612,21 @@ public final class Transaction implements Target {
         if (!hadCopy && pending.base == null && pending.encoded() == null && pending.evicted() == null) {
             return hadContents;
         }
-        retainer.discardStored(pending);
+        if (retainer.hasStoredWork(pending)) {
+            retainer.discardStored(pending);
+        }
         sidePuts.add(Suspension.removal(image, user, key));
         evictStored(pending, null, carryUnlessGivenUp(pending), keepDelivered(pending));
         return true;
     }
 
-    /** The changes of other devices are not the user's to give up, unless they are merged with the user's. */
+    /** The changes of other devices and of earlier users are not the user's to give up, unless they are merged with the user's. */
     private @Nullable Edited carryUnlessGivenUp(Pending pending) {
         Change.Evict evicted = pending.evicted();
         if (evicted != null) {
             return evicted.carried();
         }
-        return retainer.isStoredUndelivered(pending) ? null : carried(pending);
+        return retainer.hasStoredWork(pending) ? null : carried(pending);
     }
 
     private @Nullable Edited carried(Pending pending) {
@@ -646,7 +648,7 @@ public final class Transaction implements Target {
         if (pending.base == null) {
             return null;
         }
-        return retainer.isStoredUndelivered(pending)
+        return retainer.hasStoredWork(pending)
                 ? keeper.ofGivenUp(pending.key, Long.MAX_VALUE)
                 : keeper.ofStored(pending.base);
     }

@@ -4,6 +4,7 @@ import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.CounterStarts;
 import io.ibid.core.crdt.Dot;
+import io.ibid.core.store.image.Absences;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.FormerIdentities;
 import io.ibid.core.store.image.Image;
@@ -15,6 +16,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.Ablation;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,13 +62,14 @@ public final class Custody {
     }
 
     /**
-     * Whether a version with undelivered work also has changes of other devices that no server is known to have. The two
-     * cannot be separated, because a version lacks the values that its writes have replaced.
+     * Whether a version with a user's work also has changes of other devices or users that no server is known to have. The
+     * two cannot be separated, because a version lacks the values that its writes have replaced.
      *
      * @param confirmedUpTo a server has stored this device's work up to this commit, or keeps it for a review
      */
-    public boolean hasUnconfirmedChangesOfOthers(Record record, long confirmedUpTo) {
-        if (MergeMarks.commitOf(image, record.key()) > confirmedUpTo) {
+    public boolean hasUnconfirmedChangesOfOthers(Record record, int user, long confirmedUpTo) {
+        if (MergeMarks.commitOf(image, record.key()) > confirmedUpTo
+                || hasChangeOfOtherUser(record, user, confirmedUpTo)) {
             return appliesTo(record);
         }
         // A store of an earlier release, and a salvaged one, lack marks.
@@ -80,6 +83,16 @@ public final class Custody {
             }
         }
         return false;
+    }
+
+    /** Another user's change is shown only once it is delivered, but a restored server may have lost it since. */
+    private boolean hasChangeOfOtherUser(Record record, int user, long confirmedUpTo) {
+        Absences absences = Absences.of(image, user);
+        Arrivals arrivals = record.document().arrivals();
+        return IntStream.range(0, arrivals.size())
+                .anyMatch(i -> arrivals.commit(i) > confirmedUpTo
+                        && absences.contains(arrivals.commit(i))
+                        && isOwn(arrivals.dot(i)));
     }
 
     /**
