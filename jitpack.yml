@@ -2,7 +2,7 @@
 jdk:
   - openjdk21
 before_install:
-  - sdk install java 21-tem
+  - sdk install java 25-tem
   - sdk install maven
 install:
   - ./ibid install

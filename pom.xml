@@ -41,6 +41,7 @@
   </modules>
 
   <properties>
+    <!-- The build needs JDK 25. docs/internals/decisions/portability.md says why the classes are older. -->
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -55,19 +56,19 @@
     <assertj>3.27.7</assertj>
     <awaitility>4.4.1</awaitility>
     <aws-client>0.1.24</aws-client>
-    <aws-sdk>2.61.7</aws-sdk>
-    <axe>4.11.1</axe>
+    <aws-sdk>2.61.10</aws-sdk>
+    <axe>4.14.1</axe>
     <bouncycastle>1.87</bouncycastle>
     <conscrypt>2.10.0</conscrypt>
     <conscrypt.android>2.7.0</conscrypt.android>
     <mock-oauth2>6.0.2</mock-oauth2>
     <networknt>2.0.8</networknt> <!-- 3 takes the nodes of Jackson 3, and Ibid uses Jackson 2. -->
-    <nimbus>10.11.1</nimbus>
+    <nimbus>10.11.2</nimbus>
     <android-json>0.0.20131108.vaadin1</android-json>
-    <bytebuddy>1.18.17</bytebuddy>
+    <bytebuddy>1.18.18</bytebuddy>
     <dbus-java>5.2.2</dbus-java>
     <errorprone>2.49.0</errorprone> <!-- 2.54 rejects the lookahead in ibid.unchecked, and widens ReferenceEquality and MixedMutabilityReturnType. -->
-    <fastcsv>4.4.0</fastcsv>
+    <fastcsv>4.4.1</fastcsv>
     <snakeyaml>3.2</snakeyaml>
     <micrometer>1.18.1</micrometer>
     <mime4j>0.8.16</mime4j>
@@ -140,7 +141,6 @@
     <ibid.test.compilers>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</ibid.test.compilers>
     <ibid.test.heap>1g</ibid.test.heap>
     <ibid.test.timeout>15 m</ibid.test.timeout>
-    <ibid.unsafe/>
     <!-- Kotlin's modules share one warm compiler, which ends with the build. Inside Maven, every compilation would load the compiler anew. -->
     <kotlin.compiler.daemon.jvmArgs>XX:TieredStopAtLevel=1,Xmx1g</kotlin.compiler.daemon.jvmArgs>
     <kotlin.compiler.daemon.shutdownDelayMs>0</kotlin.compiler.daemon.shutdownDelayMs>
@@ -266,7 +266,7 @@
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
-        <plugin><artifactId>maven-enforcer-plugin</artifactId><version>3.7.0</version></plugin> <!-- 3.8 needs Maven 3.9. -->
+        <plugin><artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin><artifactId>maven-gpg-plugin</artifactId><version>3.2.8</version></plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
@@ -274,13 +274,13 @@
         <plugin><artifactId>maven-javadoc-plugin</artifactId><version>3.12.0</version></plugin>
         <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><artifactId>maven-site-plugin</artifactId><version>3.22.0</version></plugin>
-        <plugin><artifactId>maven-source-plugin</artifactId><version>3.4.0</version></plugin> <!-- 3.5 needs Maven 3.9. -->
-        <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version></plugin> <!-- 3.7 needs Maven 3.9. -->
+        <plugin><artifactId>maven-source-plugin</artifactId><version>3.5.0</version></plugin>
+        <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version></plugin>
         <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.12.0</version></plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version> <!-- 3.7 needs Maven 3.9. -->
+          <version>3.8.1</version>
           <executions>
             <!-- Replaces the lambdas of the finished jar with classes, in the modules that give this execution a phase. -->
             <execution>
@@ -298,7 +298,7 @@
         <plugin>
           <groupId>org.moditect</groupId>
           <artifactId>moditect-maven-plugin</artifactId>
-          <version>1.2.2.Final</version> <!-- 1.3 needs Maven 3.9. -->
+          <version>1.3.0.Final</version>
           <executions>
             <execution>
               <id>module-descriptor</id>
@@ -326,8 +326,8 @@
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireJavaVersion><version>[21,)</version><message>Ibid is built with JDK 21 or newer: set JAVA_HOME, or use ./ibid, which finds one.</message></requireJavaVersion>
-                <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
+                <requireJavaVersion><version>[25,)</version><message>Ibid is built with JDK 25 or newer: set JAVA_HOME, or use ./ibid, which finds one.</message></requireJavaVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
               </rules>
             </configuration>
           </execution>
@@ -359,7 +359,7 @@
           <reuseForks>true</reuseForks>
           <!-- The longest classes are those of processes and simulations; they come first, so that no JVM has to wait for the other one at the end. -->
           <runOrder>reversealphabetical</runOrder>
-          <argLine>-Xmx${ibid.test.heap} -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off ${ibid.test.compilers} -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${ibid.unsafe}</argLine>
+          <argLine>-Xmx${ibid.test.heap} -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off ${ibid.test.compilers} -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
           <excludedGroups>${ibid.tags.excluded} | alone</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
           <!-- Tests, and the processes that they start, multicast only where they ask for it: on loopback, or in their own namespaces. -->
@@ -478,7 +478,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>
-            <version>3.6.2</version> <!-- 3.7 needs Maven 3.9. -->
+            <version>3.9.1</version>
             <executions>
               <execution>
                 <id>license</id>
@@ -601,11 +601,6 @@
       <properties>
         <ibid.tags.excluded>long | slow</ibid.tags.excluded>
       </properties>
-    </profile>
-    <profile>
-      <id>unsafe-memory-access</id>
-      <activation><jdk>[23,)</jdk></activation>
-      <properties><ibid.unsafe>--sun-misc-unsafe-memory-access=allow</ibid.unsafe></properties>
     </profile>
     <profile>
       <!-- ./ibid package builds the Wasm of the npm package with this. -->

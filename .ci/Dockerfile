@@ -1,11 +1,18 @@
 # The system that .ci/run expects. .ci/debian.sh builds and starts this image.
 FROM eclipse-temurin:25-jdk AS jdk
+FROM maven:3.10 AS maven
+FROM golang:1.27-bookworm AS go
 FROM mambaorg/micromamba:2 AS micromamba
 
-FROM buildpack-deps:bookworm
-RUN apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends maven openjdk-17-jdk-headless procps
+FROM rust:1.100-bookworm
+RUN apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends openjdk-17-jdk-headless procps
 COPY --from=jdk /opt/java/openjdk /usr/lib/jvm/temurin-25
+COPY --from=maven /usr/share/maven /opt/maven
+COPY --from=go /usr/local/go /opt/go
 COPY --from=micromamba /bin/micromamba /usr/local/bin/micromamba
+RUN rustup component add rustfmt clippy && micromamba create --yes --prefix /opt/tools --channel conda-forge nodejs=26 python=3.15 pip cmake=4.4 gxx=16
+# GCC takes the headers and libraries of Debian.
+RUN for tool in cc c++ gcc g++; do printf '#!/bin/sh\nexec /opt/tools/bin/%s --sysroot=/ "$@"\n' $tool | install /dev/stdin /usr/local/bin/$tool; done
 # The mounted checkout belongs to another user than root.
 RUN git config --system safe.directory '*'
-ENV JAVA_HOME=/usr/lib/jvm/temurin-25 LANG=C.UTF-8
+ENV JAVA_HOME=/usr/lib/jvm/temurin-25 LANG=C.UTF-8 PATH=/usr/local/bin:/opt/maven/bin:/opt/go/bin:/opt/tools/bin:$PATH

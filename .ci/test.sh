@@ -10,7 +10,7 @@ run_tests() {
   take_lock suite
   if [ ! -d "$classes" ]; then
     rm -rf "$home/suite/next"
-    "$java_home/bin/javac" -J-XX:TieredStopAtLevel=1 --release 21 -d "$home/suite/next" "${sources[@]}" && mv "$home/suite/next" "$classes"
+    "$java_home/bin/javac" -J-XX:TieredStopAtLevel=1 --release 25 -d "$home/suite/next" "${sources[@]}" && mv "$home/suite/next" "$classes"
     ls -1t "$home/suite" | tail -n +5 | while read -r old; do rm -rf "$home/suite/$old"; done
   fi
   drop_lock

@@ -8,14 +8,6 @@ updates:
       maven: { patterns: ["*"] }
     ignore:
       - { dependency-name: "io.ibid:*" }
-      # These need Maven 3.9.
-      - { dependency-name: "org.apache.maven.plugins:maven-enforcer-plugin", versions: ["[3.8,)"] }
-      - { dependency-name: "org.apache.maven.plugins:maven-source-plugin", versions: ["[3.5,)"] }
-      - { dependency-name: "org.apache.maven.plugins:maven-surefire-plugin", versions: ["[3.7,)"] }
-      - { dependency-name: "org.codehaus.mojo:build-helper-maven-plugin", versions: ["[3.7,)"] }
-      - { dependency-name: "org.codehaus.mojo:exec-maven-plugin", versions: ["[3.7,)"] }
-      - { dependency-name: "org.codehaus.mojo:flatten-maven-plugin", versions: ["[1.9,)"] }
-      - { dependency-name: "org.moditect:moditect-maven-plugin", versions: ["[1.3,)"] }
       # Apps with Kotlin 2.0 could not read these, or what they compile.
       - { dependency-name: "org.jetbrains.kotlin:kotlin-maven-*", versions: ["[2.5,)"] }
       - { dependency-name: "org.jetbrains.kotlin:kotlin-reflect", versions: ["[2.2,)"] }
@@ -59,8 +51,8 @@ updates:
     groups:
       npm: { patterns: ["*"] }
     ignore:
-      # The SDK may use only what Node 22 has.
-      - { dependency-name: "@types/node", versions: [">=23"] }
+      # The SDK may use only what Node 26 has.
+      - { dependency-name: "@types/node", versions: [">=27"] }
       # The benchmark mounts express-pouchdb, which is an app of Express 4.
       - { dependency-name: express, versions: [">=5"] }
       # Version 3 lacks the server that the benchmark runs.
@@ -73,9 +65,6 @@ updates:
     groups:
       cargo: { patterns: ["*"] }
     ignore:
-      # These need a newer Rust than 1.85.
-      - { dependency-name: libloading, versions: [">=0.9"] }
-      - { dependency-name: uuid, versions: [">=1.27"] }
       # The lock files hold these back, which spares the tests some 30 crates.
       - { dependency-name: half }
       - { dependency-name: idna_adapter }

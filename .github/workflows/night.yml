@@ -130,6 +130,6 @@ jobs:
       - uses: actions/setup-java@v6
         with: {distribution: temurin, java-version: 25, cache: maven}
       - uses: actions/setup-node@v7
-        with: {node-version: 22}
+        with: {node-version: 26}
       - run: sudo safaridriver --enable
       - run: dev/targets/safari.sh

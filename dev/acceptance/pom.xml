@@ -23,16 +23,12 @@
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-native</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-bench</artifactId><scope>test</scope></dependency>
-    <!-- OldestCompilerTest compiles the core's sources. -->
-    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>typescript</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-testkit</artifactId><scope>test</scope></dependency>
-    <!-- OldestCompilerTest compiles the SDK's sources, which name it. -->
-    <dependency><groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>${jackson3}</version><scope>test</scope></dependency>
   </dependencies>
 
   <build>

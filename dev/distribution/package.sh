@@ -132,8 +132,8 @@ missing_programs() {
 missing_for_npm() {
   local major
   major=$(node --version 2>/dev/null | sed -n 's/^v\([0-9]*\).*/\1/p')
-  [ "${major:-0}" -ge 20 ] && command -v npm >/dev/null ||
-    echo "Node 20 or newer and npm on the PATH${major:+, which has Node $major}. Get both from https://nodejs.org"
+  [ "${major:-0}" -ge 26 ] && command -v npm >/dev/null ||
+    echo "Node 26 or newer and npm on the PATH${major:+, which has Node $major}. Get both from https://nodejs.org"
 }
 
 missing_for_sdk() {

@@ -21,15 +21,15 @@ at_least() {
 # Prints what this machine lacks for the SDK $1, or nothing.
 missing_for() {
   case $1 in
-    javascript) has npm && at_least 22 node --version || echo "Node 22 or newer with npm" ;;
-    java | kotlin) has mvn && at_least 21 javadoc --version || echo "Maven, and JDK 21 or newer" ;;
-    python) at_least 3.10 python3 -c 'import ensurepip, sys; print(sys.version)' || echo "Python 3.10 or newer with venv" ;;
+    javascript) has npm && at_least 26 node --version || echo "Node 26 or newer with npm" ;;
+    java | kotlin) has mvn && at_least 25 javadoc --version || echo "Maven, and JDK 25 or newer" ;;
+    python) at_least 3.15 python3 -c 'import ensurepip, sys; print(sys.version)' || echo "Python 3.15 or newer with venv" ;;
     dart) at_least 3.12 dart --version || echo "Dart 3.12 or newer" ;;
     flutter) at_least 3.12 dart --version && flutter_folder > /dev/null || echo "Dart 3.12 or newer, and sdks/flutter/toolchain.sh install" ;;
     swift) with_swift docc --help &> /dev/null || echo "Swift 6 with docc" ;;
     csharp) has docfx && has npm && at_least 10 dotnet --version || echo "docfx, npm, and the SDK of .NET 10" ;;
-    go) at_least 1.24 go version || echo "Go 1.24 or newer" ;;
-    rust) at_least 1.85 cargo --version || echo "Rust 1.85 or newer" ;;
+    go) at_least 1.27 go version || echo "Go 1.27 or newer" ;;
+    rust) at_least 1.100 cargo --version || echo "Rust 1.100 or newer" ;;
     cpp | c) has doxygen || echo "Doxygen" ;;
   esac
 }

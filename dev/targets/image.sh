@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the container image, and checks that a server of it survives the loss of its data volume. It needs Docker, Maven and a JDK 21 or newer.
+# Builds the container image, and checks that a server of it survives the loss of its data volume. It needs Docker, Maven and a JDK 25 or newer.
 set -euo pipefail
 
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests Ibid natively on this system: macOS, Windows in Git Bash, or any Linux. It needs Maven, and a JDK 21 or newer in JAVA_HOME.
+# Tests Ibid natively on this system: macOS, Windows in Git Bash, or any Linux. It needs Maven, and a JDK 25 or newer in JAVA_HOME.
 #   system.sh java     runs the tests of hosts/jvm and sdks/java, and the archive's `demo --once` and `doctor --self-test`
 #   system.sh c FILE   runs the C scenarios on a file of `./ibid package --native`. It needs cc, or on Windows MinGW's gcc
 # The script keeps to bash 3.2 and BSD's tools, and does without ./ibid, which does not run on Windows.

@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.14)
+cmake_minimum_required(VERSION 4.4)
 project(tasks LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 11)

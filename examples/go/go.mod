@@ -1,6 +1,6 @@
 module tasks
 
-go 1.24
+go 1.27
 
 require example.com/ibid v0.0.0
 

@@ -43,7 +43,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version> <!-- 1.9 needs Maven 3.9. -->
+        <version>1.9.0</version>
         <executions>
           <execution>
             <id>flatten</id>

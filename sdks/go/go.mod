@@ -1,6 +1,6 @@
 module example.com/ibid
 
-go 1.24
+go 1.27
 
 require github.com/fxamacker/cbor/v2 v2.10.0
 

@@ -19,7 +19,7 @@ License: Apache-2.0. The folder licenses has the terms of the native library's p
 Classifier: Framework :: AsyncIO
 Classifier: Topic :: Database :: Database Engines/Servers
 Classifier: Typing :: Typed
-Requires-Python: >=3.10
+Requires-Python: >=3.15
 Requires-Dist: cbor2>=5.9
 Description-Content-Type: text/markdown
 

@@ -30,7 +30,7 @@ missing_for_linked() {
       [ -f "${JAVA_HOME:-}/include/jni.h" ] && [ -x "$JAVA_HOME/bin/jlink" ] ||
         echo "a JDK with bin/jlink and include/jni.h, which ${JAVA_HOME:-JAVA_HOME} lacks"
       [ -d "${JAVA_HOME:-}/jmods" ] || [[ $("${JAVA_HOME:-}/bin/jlink" -J-Duser.language=en --help 2>&1) == *"run-time image enabled"* ]] ||
-        echo "the folder jmods in ${JAVA_HOME:-JAVA_HOME}. Install the JDK's package of that name, such as openjdk21-jmods"
+        echo "the folder jmods in ${JAVA_HOME:-JAVA_HOME}. Install the JDK's package of that name, such as openjdk25-jmods"
       ;;
     *) echo "Linux or macOS, and this is $1. Build for Windows on Linux, with --target windows-x64" ;;
   esac

@@ -1,7 +1,7 @@
 // A module of its own keeps the libraries of the tests from the SDK's users. It imports the SDK by its former path.
 module tests
 
-go 1.24
+go 1.27
 
 require (
 	github.com/fxamacker/cbor/v2 v2.10.0

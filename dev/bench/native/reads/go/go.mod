@@ -1,6 +1,6 @@
 module reads
 
-go 1.24
+go 1.27
 
 require (
 	github.com/mattn/go-sqlite3 v1.14.55

@@ -16,10 +16,10 @@ select_java() {
   java_home=$1 java_major=$major
 }
 
-# Sets java_home and java_major to Java 21 or newer with the program $1 (java or javac): JAVA_HOME, or else the one on the PATH, or else
-# the newest one in the usual places. Returns 1 if there is none.
+# Sets java_home and java_major to a Java of at least the version $2, by default 21, with the program $1 (java or javac): JAVA_HOME, or
+# else the one on the PATH, or else the newest one in the usual places. Returns 1 if there is none.
 find_java() {
-  java_tool=$1 java_home='' java_major=20
+  java_tool=$1 java_home='' java_major=$((${2:-21} - 1))
   select_java "${JAVA_HOME:-}" && return
   on_path=$(command -v "$java_tool") && on_path=$(readlink -f "$on_path" 2>/dev/null) && select_java "${on_path%/bin/*}" && return
   for candidate in /usr/lib/jvm/* /usr/java/* /opt/java/* /opt/jdk* "${HOME:-}"/.sdkman/candidates/java/* "${HOME:-}"/.jdks/* \

@@ -110,7 +110,7 @@ class FirstAppTest {
     @Tag("long")
     void the_react_app_is_served() throws Exception {
         List<String> commands = commandsOfReadme("react");
-        String node = "PATH='" + Programs.requireNode22().getParent() + "':$PATH\n";
+        String node = "PATH='" + Programs.requireNode().getParent() + "':$PATH\n";
         String inApp = node + commands.get(2) + "\n";
         int port = Project.freePort();
         writeApp(node + commands.get(0));

@@ -96,7 +96,7 @@ class GitInstallTest {
     @ParameterizedTest
     @ValueSource(strings = {"npm", "pip", "cargo"})
     void an_installation_fails_with_the_reason_if_the_engine_cannot_be_built(String tool) throws Exception {
-        Path maven = Files.writeString(folder.resolve("mvn"), "#!/bin/sh\necho Apache Maven 3.9.0\nexit 1\n");
+        Path maven = Files.writeString(folder.resolve("mvn"), "#!/bin/sh\necho Apache Maven 3.10.0\nexit 1\n");
         Files.setPosixFilePermissions(maven, PosixFilePermissions.fromString("rwx------"));
 
         Command.Result result = installation(tool).run();
@@ -152,7 +152,7 @@ class GitInstallTest {
                 File.pathSeparator,
                 folder.toString(),
                 Command.JDK.resolve("bin").toString(),
-                Programs.requireNode22().getParent().toString(),
+                Programs.requireNode().getParent().toString(),
                 System.getenv("PATH"));
         return Command.of("bash", "-ec", script)
                 .in(app)

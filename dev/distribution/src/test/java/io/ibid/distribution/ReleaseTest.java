@@ -115,7 +115,7 @@ class ReleaseTest {
     @ParameterizedTest
     @CsvSource({"react", "vue", "svelte"})
     void a_web_template_installs_and_builds(String template) throws Exception {
-        Path node = Programs.requireNode22();
+        Path node = Programs.requireNode();
         Path app = folder.resolve("todo");
         new Command(
                         folder,

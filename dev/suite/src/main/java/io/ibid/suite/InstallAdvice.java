@@ -10,8 +10,7 @@ final class InstallAdvice {
     static String of(String program, SourceTree tree) throws IOException {
         String advice = switch (program) {
             case "weed" -> "weed. Install SeaweedFS: micromamba install --channel conda-forge seaweedfs";
-            case "node22" -> "Node 22. Put it on the PATH: micromamba install --channel conda-forge nodejs=22";
-            case "node-22.12" -> "Node 22.12.0. Install it, and set IBID_OLDEST_NODE to the program";
+            case "node26" -> "Node 22. Put it on the PATH: micromamba install --channel conda-forge nodejs=26";
             case "dotnet" -> ".NET 10. Install its SDK, and put dotnet on the PATH";
             case "swift" -> "Swift 6. Install it, or debootstrap and then: sudo sdks/swift/toolchain.sh install";
             case "ziglang" ->
@@ -22,20 +21,15 @@ final class InstallAdvice {
             case "postgres" -> "PostgreSQL. On Debian: sudo apt-get install postgresql. Or set IBID_POSTGRES_BIN";
             case "dart" -> "Dart 3.12. Install its SDK, and put dart on the PATH; .ci/run installs it from conda-forge";
             case "flutter" -> "Flutter. On Debian: sudo sdks/flutter/toolchain.sh install";
-            case "go" -> "Go 1.24 or newer. Put it on the PATH: micromamba install --channel conda-forge go-nocgo";
+            case "go" -> "Go 1.27 or newer. Put it on the PATH: micromamba install --channel conda-forge go-nocgo";
             case "cargo", "rustfmt" ->
-                program + ". Put Rust 1.85 or newer on the PATH: micromamba install --channel conda-forge rust";
-            case "rust-1.85" -> "Rust 1.85. Install it, and set IBID_OLDEST_CARGO to its cargo";
-            case "python-3.10" -> "Python 3.10. Install it, and set IBID_OLDEST_PYTHON to the program";
-            case "python-3.15" -> "Python 3.15. Install it, and set IBID_NEWEST_PYTHON to the program";
-            case "npm" -> "npm. Put it on the PATH with Node 22: micromamba install --channel conda-forge nodejs=22";
-            case "mvn" -> "mvn. Put Maven on the PATH. On Debian: sudo apt-get install maven";
+                program + ". Put Rust 1.100 or newer on the PATH: micromamba install --channel conda-forge rust";
+            case "npm" -> "npm. Put it on the PATH with Node 26: micromamba install --channel conda-forge nodejs=26";
+            case "mvn" -> "mvn. Put Maven 3.10 on the PATH: micromamba install --channel conda-forge maven";
             case "apt-get" -> "apt-get. They download Debian's packages, so run them on Debian";
             case "actionlint", "gradle" ->
                 program + ". Install it: micromamba install --channel conda-forge " + program;
-            case "jdk17", "jdk21" ->
-                "JDK %1$s. Install one, and set JAVA_HOME_%1$s unless it is in a usual folder"
-                        .formatted(program.substring("jdk".length()));
+            case "jdk17" -> "JDK 17. Install one, and set JAVA_HOME_17 unless it is in a usual folder";
             default -> program + ". " + fromDebian(program, tree).orElse("Install it, and put it on the PATH");
         };
         return "Tests were skipped for lack of " + advice;

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 final class SmallCheckout {
     private static final String MAVEN = """
         #!/bin/sh
-        [ "$1" != --version ] || exec echo "Apache Maven 3.9.0"
+        [ "$1" != --version ] || exec echo "Apache Maven 3.10.0"
         case "$*" in
           *verify) printf '%s\\n' "$@" >.ibid/build-arguments
             for module in */*/pom.xml .mvn/format/pom.xml; do module=${module%/*}; echo "[INFO] --- compile @ ibid-${module#*/} ---"; done

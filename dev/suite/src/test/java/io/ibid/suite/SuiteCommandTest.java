@@ -141,7 +141,7 @@ class SuiteCommandTest {
 
     @Test
     void only_a_program_that_debian_has_in_a_suitable_version_is_advised_from_there() throws Exception {
-        reportOfPlainTest(Stream.of("dart go cargo rustfmt rust-1.85 npm mvn apt-get unlisted chromedriver".split(" "))
+        reportOfPlainTest(Stream.of("dart go cargo rustfmt node26 npm mvn apt-get unlisted chromedriver".split(" "))
                 .map("<testcase><skipped message='%s is not installed'/></testcase>"::formatted)
                 .collect(joining()));
         checkout.test(); // the next run reuses the results, and must still name the programs
@@ -150,7 +150,7 @@ class SuiteCommandTest {
                 .contains("Tests were skipped for lack of unlisted. Install it, and put it on the PATH")
                 .filteredOn(line -> line.contains("apt-get install"))
                 .map(line -> line.substring(line.lastIndexOf(' ') + 1))
-                .containsExactly("chromium-driver", "maven");
+                .containsExactly("chromium-driver");
     }
 
     @Test

@@ -32,7 +32,7 @@ public final class NpmPackage {
 
     /** Builds the package unless its sources and the Wasm are unchanged, and returns its unpacked folder. */
     public static synchronized Path build() throws IOException, InterruptedException {
-        Path node = Programs.requireNode22();
+        Path node = Programs.requireNode();
         Path target = Files.createDirectories(SOURCES.resolve("target"));
         Path stamp = target.resolve("built");
         try (FileChannel file = FileChannel.open(target.resolve("build.lock"), CREATE, WRITE);

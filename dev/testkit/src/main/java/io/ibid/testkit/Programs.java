@@ -34,35 +34,17 @@ public final class Programs {
         return require(path, Optional.of(Path.of(path)).filter(Files::exists));
     }
 
-    /** Returns the first {@code node} of version 22 or newer on the PATH. Skips or fails as {@link #require} does. */
-    public static Path requireNode22() throws IOException, InterruptedException {
+    /** Returns the first {@code node} of version 26 or newer on the PATH. Skips or fails as {@link #require} does. */
+    public static Path requireNode() throws IOException, InterruptedException {
         for (Path node : onPath("node").toList()) {
-            if (Command.of(node, "-e", "process.exit(parseInt(process.versions.node) >= 22 ? 0 : 1)")
+            if (Command.of(node, "-e", "process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)")
                             .run()
                             .code()
                     == 0) {
                 return node;
             }
         }
-        return require("node22", Optional.empty());
-    }
-
-    /**
-     * Returns the oldest {@code node} that the npm package supports, from {@code IBID_OLDEST_NODE}. Skips or fails as
-     * {@link #require} does.
-     */
-    public static Path requireOldestNode() {
-        Path node = Path.of(System.getenv().getOrDefault("IBID_OLDEST_NODE", "/opt/node-22.12/bin/node"));
-        return require("node-22.12", Optional.of(node).filter(Files::isExecutable));
-    }
-
-    /**
-     * Returns the oldest {@code cargo} that the Rust SDK supports, from {@code IBID_OLDEST_CARGO}. Skips or fails as
-     * {@link #require} does.
-     */
-    public static Path requireOldestCargo() {
-        Path cargo = Path.of(System.getenv().getOrDefault("IBID_OLDEST_CARGO", "/opt/rust-1.85/bin/cargo"));
-        return require("rust-1.85", Optional.of(cargo).filter(Files::isExecutable));
+        return require("node26", Optional.empty());
     }
 
     private static Stream<Path> onPath(String name) {
@@ -111,7 +93,7 @@ public final class Programs {
     /** Requires a Python with which {@code ./ibid docs} can build the site. */
     public static void requireSitePython() throws IOException, InterruptedException {
         Path python = require("python3");
-        int code = Command.of(python, "-c", "import ensurepip, sys; sys.exit(sys.version_info < (3, 11))")
+        int code = Command.of(python, "-c", "import ensurepip, sys; sys.exit(sys.version_info < (3, 15))")
                 .run()
                 .code();
         require("python3-venv", code == 0 ? Optional.of(python) : Optional.empty());

@@ -170,7 +170,7 @@ class LauncherTest {
 
     @Test
     void packaging_commands_read_their_options_without_a_build() throws Exception {
-        Map<String, String> environment = withFakeMaven(fakeJdk(21), Map.of());
+        Map<String, String> environment = withFakeMaven(fakeJdk(25), Map.of());
         Path launcher = fakeCheckout();
         for (String command : List.of("package", "install")) {
             assertThat(run(environment, launcher, command, "--help").out()).startsWith("Usage: ./ibid " + command);
@@ -186,7 +186,7 @@ class LauncherTest {
 
     @Test
     void the_simulator_is_built_only_for_a_command_that_needs_it() throws Exception {
-        Path jdk = fakeJdk(21);
+        Path jdk = fakeJdk(25);
         Map<String, String> environment = withFakeMaven(jdk, Map.of());
         Path maven = jdk.resolve("bin/mvn");
         Files.writeString(maven, Files.readString(maven) + "[ $1 = --version ] || echo \"$*\" >>builds\n");
@@ -203,7 +203,7 @@ class LauncherTest {
 
     @Test
     void install_prints_the_lines_that_find_its_repository() throws Exception {
-        Map<String, String> environment = withFakeMaven(fakeJdk(21), Map.of());
+        Map<String, String> environment = withFakeMaven(fakeJdk(25), Map.of());
         Path launcher = fakeCheckout();
         String url = "file://" + folder.toRealPath() + "/R%26D%20libraries";
         assertThat(run(environment, launcher, "install", "--repository", "R&D libraries")
@@ -341,7 +341,7 @@ class LauncherTest {
 
     @Test
     void every_other_system_links_a_runtime_from_its_own_jdk() throws Exception {
-        Path jdk = fakeJdk(21);
+        Path jdk = fakeJdk(25);
         Map<String, String> environment = withFakeMaven(jdk, Map.of());
         Path launcher = fakeCheckoutWithTargets(jdk);
 
@@ -384,14 +384,14 @@ class LauncherTest {
         Path launcher = fakeCheckout();
         Files.writeString(launcher.resolveSibling("pom.xml"), "  <version>1.2</version>\n");
         writeScript(programs.resolve("mvn"), """
-            [ "$1" != --version ] || exec echo "Apache Maven 3.9.0"
+            [ "$1" != --version ] || exec echo "Apache Maven 3.10.0"
             echo maven >>builds
             mkdir -p dev/distribution/target/fast hosts/native/target/fast .ibid/package/ibid-maven sdks/js/target
             touch dev/distribution/target/fast/ibid-1.2.tar.gz dev/distribution/target/fast/ibid-1.2.zip
             case "$*" in *deploy*,sbom*cyclonedx:*) mkdir -p target/fast && touch target/fast/ibid-1.2.cdx.json ;; esac
             touch hosts/native/target/fast/classpath""");
         writeScript(
-                programs.resolve("node"), "[ \"$1\" = --version ] && echo v22.12.0 || touch target/ibid-sdk-1.2.tgz");
+                programs.resolve("node"), "[ \"$1\" = --version ] && echo v26.0.0 || touch target/ibid-sdk-1.2.tgz");
         writeScript(programs.resolve("npm"), "");
         writeScript(launcher.resolveSibling("sdks/js/react-native/pack.sh"), "touch \"$4\"");
         writeScript(launcher.resolveSibling("dev/site/docs.sh"), """
@@ -407,25 +407,25 @@ class LauncherTest {
 
     @Test
     void java_takes_text_as_utf_8_where_no_locale_says_so() throws Exception {
-        Map<String, String> environment = withFakeMaven(fakeJdk(21), Map.of("LC_ALL", "C"));
-        assertThat(run(environment, fakeCheckout(), "status").out()).isEqualTo("Java 21 in C.UTF-8\n");
+        Map<String, String> environment = withFakeMaven(fakeJdk(25), Map.of("LC_ALL", "C"));
+        assertThat(run(environment, fakeCheckout(), "status").out()).isEqualTo("Java 25 in C.UTF-8\n");
     }
 
     @Test
     void java_home_wins_over_a_newer_jdk_unless_it_is_too_old() throws Exception {
         Path launcher = fakeCheckout();
         Path newer = fakeJdk(999);
-        assertThat(run(withFakeMaven(newer, Map.of("JAVA_HOME", fakeJdk(21).toString())), launcher, "status")
+        assertThat(run(withFakeMaven(newer, Map.of("JAVA_HOME", fakeJdk(25).toString())), launcher, "status")
                         .out())
-                .startsWith("Java 21 ");
-        assertThat(run(withFakeMaven(newer, Map.of("JAVA_HOME", fakeJdk(17).toString())), launcher, "status")
+                .startsWith("Java 25 ");
+        assertThat(run(withFakeMaven(newer, Map.of("JAVA_HOME", fakeJdk(24).toString())), launcher, "status")
                         .out())
                 .startsWith("Java 999 ");
     }
 
     @Test
     void only_a_changed_source_causes_a_build_whatever_its_date() throws Exception {
-        Map<String, String> environment = withFakeMaven(fakeJdk(21), Map.of());
+        Map<String, String> environment = withFakeMaven(fakeJdk(25), Map.of());
         Path launcher = fakeCheckout();
         Path source =
                 Files.createDirectories(launcher.resolveSibling("cli/src/main")).resolve("Main.java");
@@ -440,28 +440,32 @@ class LauncherTest {
     @Test
     void commands_start_from_the_class_cache_that_their_java_can_write() throws Exception {
         Path launcher = fakeCheckout();
-        for (int version : List.of(21, 25)) {
-            Path jdk = fakeCachingJdk(version);
-            Files.deleteIfExists(launcher.resolveSibling(".ibid/current"));
+        Path jdk = fakeCachingJdk(25);
 
-            assertThat(run(withFakeMaven(jdk, Map.of()), launcher, "status").out())
-                    .contains(" -XX:+VerifySharedSpaces -XX:")
-                    .containsPattern(version == 21 ? "-XX:SharedArchiveFile=.*-21.jsa" : "-XX:AOTCache=.*-25.aot");
-            assertThat(run(withFakeMaven(jdk, Map.of("IBID_JAVA_OPTIONS", "-Xshare:off")), launcher, "status")
-                            .out())
-                    .contains("-Xshare:off")
-                    .doesNotContain("classes-");
-        }
+        assertThat(run(withFakeMaven(jdk, Map.of()), launcher, "status").out())
+                .contains(" -XX:+VerifySharedSpaces -XX:")
+                .containsPattern("-XX:AOTCache=.*-25.aot");
+        assertThat(run(withFakeMaven(jdk, Map.of("IBID_JAVA_OPTIONS", "-Xshare:off")), launcher, "status")
+                        .out())
+                .contains("-Xshare:off")
+                .doesNotContain("classes-");
+    }
+
+    @Test
+    void an_archive_on_java_21_starts_from_a_shared_archive() throws Exception {
+        Path root = fakeArchive();
+        Map<String, String> environment = Map.of("JAVA_HOME", fakeCachingJdk(21).toString());
+
+        run(environment, root.resolve("libexec/cache-classes.sh"));
+
+        assertThat(run(environment, root.resolve("bin/ibid")).out())
+                .containsPattern(" -XX:\\+VerifySharedSpaces -XX:SharedArchiveFile=.*-21.jsa");
     }
 
     @Test
     void an_archive_ignores_the_class_cache_of_other_jars_or_another_java() throws Exception {
-        Path root = folder.resolve("an archive");
-        for (String file : List.of("bin/ibid", "libexec/java.sh", "libexec/cache-classes.sh")) {
-            Files.createDirectories(root.resolve(file).getParent());
-            Files.copy(launcher().resolveSibling("dev/distribution/src/archive/" + file), root.resolve(file));
-        }
-        Path jar = Files.createDirectory(root.resolve("lib")).resolve("ibid.jar");
+        Path root = fakeArchive();
+        Path jar = root.resolve("lib/ibid.jar");
         Path jdk = fakeCachingJdk(25);
         Map<String, String> environment = Map.of("JAVA_HOME", jdk.toString());
         FileTime packed = FileTime.fromMillis(0);
@@ -506,6 +510,16 @@ class LauncherTest {
     }
 
     /** A JDK whose java prints its arguments, and writes a class cache on request. */
+    private Path fakeArchive() throws IOException {
+        Path root = folder.resolve("an archive");
+        for (String file : List.of("bin/ibid", "libexec/java.sh", "libexec/cache-classes.sh")) {
+            Files.createDirectories(root.resolve(file).getParent());
+            Files.copy(launcher().resolveSibling("dev/distribution/src/archive/" + file), root.resolve(file));
+        }
+        Files.createFile(Files.createDirectory(root.resolve("lib")).resolve("ibid.jar"));
+        return root;
+    }
+
     private Path fakeCachingJdk(int version) throws IOException {
         Path jdk = fakeJdk(version);
         writeScript(jdk.resolve("bin/java"), """
@@ -544,7 +558,7 @@ class LauncherTest {
     /** An environment with this JDK first on the PATH, and with a Maven that builds empty jars. */
     private Map<String, String> withFakeMaven(Path jdk, Map<String, String> overrides) throws IOException {
         writeScript(jdk.resolve("bin/mvn"), """
-            echo "Apache Maven 3.9.0"
+            echo "Apache Maven 3.10.0"
             for target in cli/target/fast hosts/native/target/fast sdks/java-rocksdb/target/fast; do
               mkdir -p $target && touch $target/empty.jar $target/classpath
             done""");

@@ -34,7 +34,7 @@ class ApiReferencesTest {
     @Timeout(900)
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
-            javascript        | node22  | classes/index.Store.html                     | registerObserver  | ResultReader
+            javascript        | node26  | classes/index.Store.html                     | registerObserver  | ResultReader
             kotlin            | mvn     | ibid-kotlin-sdk/io.ibid.kotlin/index.html    | DittoKeystore     | io.ibid.android
             java              | mvn     | io/ibid/legacy/package-summary.html          | The same in DQL   | io/ibid/peer
             python            | python3 | ibid.html                                    | register_observer | _native
@@ -77,7 +77,7 @@ class ApiReferencesTest {
         assertThat(api("go")
                         .with("PATH", programs + ":" + System.getenv("PATH"))
                         .output())
-                .contains("the API reference of go is left out, because it needs Go 1.24");
+                .contains("the API reference of go is left out, because it needs Go 1.27");
         assertThat(folder.resolve("index.html")).content().doesNotContain("go/");
     }
 

@@ -126,7 +126,7 @@ class ImageLibraryTest {
     @Test
     void cmake_finds_the_library() throws Exception {
         Files.writeString(folder.resolve("CMakeLists.txt"), """
-                cmake_minimum_required(VERSION 3.16)
+                cmake_minimum_required(VERSION 4.4)
                 project(calls C)
                 find_package(ibid 0.4 CONFIG REQUIRED)
                 add_executable(calls "%s")

@@ -49,8 +49,7 @@ class WasmCompilerTest {
         String script =
                 "console.log(WebAssembly.Module.exports(new WebAssembly.Module(fs.readFileSync('target/wasm/ibid.wasm'))))";
 
-        String exports = Command.of(
-                        Programs.requireNode22(), "--no-liftoff", "--no-wasm-lazy-compilation", "-e", script)
+        String exports = Command.of(Programs.requireNode(), "--no-liftoff", "--no-wasm-lazy-compilation", "-e", script)
                 .output();
 
         assertThat(exports).contains("teavm.javaException");

@@ -33,7 +33,7 @@ class NpmPackageTest {
 
     @BeforeAll
     static void pack() throws Exception {
-        node = Programs.requireNode22();
+        node = Programs.requireNode();
         NpmPackage.build();
     }
 
@@ -49,19 +49,6 @@ class NpmPackageTest {
         assertThat(SOURCES.resolve("../../package.json")).content().contains('"' + Release.VERSION + '"');
         assertThat(SOURCES.resolve("target/ibid-sdk-" + Release.VERSION + ".tgz"))
                 .exists();
-    }
-
-    @Test
-    void thePackageRunsOnTheOldestNodeThatItClaims() throws Exception {
-        Path oldest = Programs.requireOldestNode();
-        String version = command(oldest, "-p", "process.versions.node").output().strip();
-        assertThat(SOURCES.resolve("package.json")).content().contains("\">=" + version.replace(".0", "") + "\"");
-
-        Command.Result result = command(oldest, "--test", "--test-name-pattern=README", "test/package.test.mjs")
-                .run();
-
-        assertThat(result.code()).as(result.output()).isZero();
-        assertThat(result.output()).containsPattern("pass 1\\b");
     }
 
     static List<Path> files() throws IOException {

@@ -56,7 +56,7 @@ final class NpmTestFiles {
 
     /** Without a browser, the file runs in the other runtimes, and then counts as skipped. */
     static void assertPasses(Path file) throws Exception {
-        Path node = Programs.requireNode22();
+        Path node = Programs.requireNode();
         if (file.endsWith("webdriver.test.mjs")) {
             Programs.require("chromedriver");
         }

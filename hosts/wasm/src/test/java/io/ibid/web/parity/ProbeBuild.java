@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class ProbeBuild implements AutoCloseable {
     static final Path FOLDER = Path.of("target/parity").toAbsolutePath();
 
-    private final Path node = Programs.requireNode22();
+    private final Path node = Programs.requireNode();
     private final Path ownTests = locationOf(Probe.class);
     private final List<Case> cases = new ArrayList<>();
     private final URLClassLoader originals;

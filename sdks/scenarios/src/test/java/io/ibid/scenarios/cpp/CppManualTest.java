@@ -29,7 +29,7 @@ final class CppManualTest {
     private static final GuidePage GUIDE = GuidePage.of("cpp");
     private static final Path EXAMPLE = Checkout.ROOT.resolve("examples/cpp");
     private static final String PROJECT = """
-            cmake_minimum_required(VERSION 3.14)
+            cmake_minimum_required(VERSION 4.4)
             project(app LANGUAGES CXX)
             add_executable(app app.cpp)
             """;

@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Test;
 @Reads({"examples/go", "dev/bench/native/reads/go"})
 final class GoTest extends ScenarioSuite {
     private static final String STATICCHECK = "honnef.co/go/tools/cmd/staticcheck@v0.8.2";
-    private static final String OLDEST_GO = "go1.24.0";
 
     private final GoSdk go = new GoSdk();
 
@@ -32,17 +31,6 @@ final class GoTest extends ScenarioSuite {
     @Test
     void the_tests_and_the_examples_pass() throws Exception {
         assertThat(ownTests().output()).contains("ok  \tibid/ditto", "ok  \ttests");
-    }
-
-    @Test
-    @Tag("long")
-    void the_tests_pass_on_the_oldest_go() throws Exception {
-        assertThat(ownTests()
-                        .arguments("-race=false")
-                        .with("GOTOOLCHAIN", OLDEST_GO)
-                        .without("GOROOT")
-                        .output())
-                .contains("ok  \tibid/ditto", "ok  \ttests");
     }
 
     @Test

@@ -24,7 +24,7 @@ public final class JavaScriptSdk extends Sdk {
     protected DriverProgram build(Path output) throws Exception {
         return new DriverProgram(
                 List.of(
-                        Programs.requireNode22().toString(),
+                        Programs.requireNode().toString(),
                         sources().resolve("test/support/driver.mjs").toString(),
                         NpmPackage.build().resolve("dist/index.js").toString()),
                 Map.of());

@@ -135,7 +135,7 @@ final class ConnectProgramsTest {
                 "url", url,
                 "provider", provider,
                 "greeting", greeting);
-        return JSON.readTree(Command.of(Programs.requireNode22(), "--no-warnings", "--eval", PRINT_STEPS)
+        return JSON.readTree(Command.of(Programs.requireNode(), "--no-warnings", "--eval", PRINT_STEPS)
                 .reading(JSON.writeValueAsString(request))
                 .output());
     }
@@ -179,7 +179,7 @@ final class ConnectProgramsTest {
         }
         Command bash = sdk.equals("swift") ? Command.of(toolchain, "run", "bash") : Command.of("bash");
         return bash.arguments("-e", "-c", script)
-                .with("PATH", Programs.requireNode22().getParent() + File.pathSeparator + System.getenv("PATH"))
+                .with("PATH", Programs.requireNode().getParent() + File.pathSeparator + System.getenv("PATH"))
                 .with("TOKEN", "manager")
                 .with("IBID_LAN_INTERFACES", "none")
                 .with("IBID_BLUETOOTH_ADAPTER", "none")

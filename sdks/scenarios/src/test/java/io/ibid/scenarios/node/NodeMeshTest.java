@@ -54,7 +54,7 @@ final class NodeMeshTest {
     /** Without install scripts, no package can run a compiler. */
     @BeforeAll
     static void install(@TempDir Path shared) throws Exception {
-        node = Programs.requireNode22();
+        node = Programs.requireNode();
         Path release = Files.createDirectory(shared.resolve("the release"));
         Path sdk = NodeSdk.packSdk();
         Files.copy(sdk, release.resolve(sdk.getFileName()));

@@ -9,7 +9,6 @@ import io.ibid.testkit.Reads;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,7 +31,7 @@ final class NodePackageTest {
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"native/native", "native/process", "api", "attachments", "device", "environments", "store"})
     void passes(String name) throws Exception {
-        run(Programs.requireNode22(), name);
+        run(Programs.requireNode(), name);
     }
 
     @Tag("long")
@@ -56,13 +55,6 @@ final class NodePackageTest {
             })
     void passes_at_length(String name) throws Exception {
         passes(name);
-    }
-
-    @Tag("long")
-    @Test
-    void the_oldest_node_that_the_package_claims_runs_it() throws Exception {
-        run(Programs.requireOldestNode(), "native/native");
-        run(Programs.requireOldestNode(), "native/process");
     }
 
     private static void run(Path node, String name) throws Exception {

@@ -42,7 +42,7 @@ public final class NodeSdk extends Sdk {
     static DriverProgram driverIn(Path project) throws Exception {
         return new DriverProgram(
                 List.of(
-                        Programs.requireNode22().toString(),
+                        Programs.requireNode().toString(),
                         NpmPackage.SOURCES.resolve("test/support/driver.mjs").toString(),
                         project.resolve("node_modules/@ibid/sdk/dist/index.js").toString()),
                 Map.of());

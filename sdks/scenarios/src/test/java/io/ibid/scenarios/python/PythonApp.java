@@ -9,7 +9,7 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The folder of an app that has only the oldest Python and the wheel. */
+/** The folder of an app that has only Python and the wheel. */
 @Reads("docs/guide/python.md")
 public record PythonApp(Path folder) {
     /** Installs the wheel as the guide says, within a folder that may be new. */
@@ -37,7 +37,7 @@ public record PythonApp(Path folder) {
 
     private Command isolate(Command command) {
         return command.in(folder)
-                .with("PATH", PythonSdk.oldest().getParent() + File.pathSeparator + System.getenv("PATH"))
+                .with("PATH", PythonSdk.interpreter().getParent() + File.pathSeparator + System.getenv("PATH"))
                 .without("PYTHONPATH")
                 .without("IBID_LIBRARY")
                 .without("LD_LIBRARY_PATH");

@@ -17,9 +17,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
-/** The Python SDK. Its driver runs on the oldest Python, with only cbor2, and the tools run on the newest. */
+/** The Python SDK. Its driver runs with only cbor2. */
 @Reads({"sdks/python", "hosts/native/error-codes.tsv"})
 public final class PythonSdk extends Sdk {
     private static final Path ENVIRONMENTS = Checkout.ROOT.resolve("sdks/scenarios/target/python");
@@ -28,32 +27,22 @@ public final class PythonSdk extends Sdk {
         super("python");
     }
 
-    /** Returns the oldest interpreter that the SDK supports. */
-    public static Path oldest() {
-        return interpreter("python-3.10", "IBID_OLDEST_PYTHON", "/opt/python-3.10/bin/python3");
-    }
-
-    public static Path newest() {
-        return interpreter("python-3.15", "IBID_NEWEST_PYTHON", "/opt/python-3.15/bin/python3");
-    }
-
-    private static Path interpreter(String name, String variable, String usualPath) {
-        Path program = Path.of(System.getenv().getOrDefault(variable, usualPath));
-        return Programs.require(name, Optional.of(program).filter(Files::isExecutable));
+    static Path interpreter() {
+        return Programs.require("python3");
     }
 
     @Override
     protected DriverProgram build(Path output) throws Exception {
         return new DriverProgram(
                 List.of(
-                        install(oldest(), "cbor2").toString(),
+                        install(interpreter(), "cbor2").toString(),
                         sources().resolve("tests/driver.py").toString()),
                 variables());
     }
 
-    /** Returns a command of the newest Python in the SDK's folder. It can import the SDK, and the tools of the tests. */
+    /** Returns a command of Python in the SDK's folder. It can import the SDK, and the tools of the tests. */
     public Command python(Object... arguments) throws Exception {
-        return withTools(newest()).arguments(arguments);
+        return withTools(interpreter()).arguments(arguments);
     }
 
     Command withTools(Path interpreter) throws Exception {

@@ -3,7 +3,6 @@ package io.ibid.scenarios.python;
 import io.ibid.scenarios.ScenarioSuite;
 import io.ibid.testkit.Checkout;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,18 +27,8 @@ final class PythonTest extends ScenarioSuite {
     }
 
     @Test
-    void the_tests_pass_on_the_newest_python(@TempDir Path folder) throws Exception {
-        runTests(PythonSdk.newest(), folder);
-    }
-
-    @Test
-    @Tag("long")
-    void the_tests_pass_on_the_oldest_python(@TempDir Path folder) throws Exception {
-        runTests(PythonSdk.oldest(), folder);
-    }
-
-    private void runTests(Path interpreter, Path folder) throws Exception {
-        tools.withTools(interpreter)
+    void the_tests_pass(@TempDir Path folder) throws Exception {
+        tools.python()
                 .arguments("-m", "pytest", "--tb=short", "-p", "no:cacheprovider", "--basetemp", folder)
                 .with("IBID_LAN_INTERFACES", "loopback")
                 .with("IBID_BLUETOOTH_ADAPTER", "none")

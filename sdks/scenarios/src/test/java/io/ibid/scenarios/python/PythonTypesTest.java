@@ -103,7 +103,7 @@ final class PythonTypesTest {
 
     @Test
     @Tag("long")
-    void the_types_work_on_the_oldest_python() throws Exception {
+    void the_types_work_at_run_time() throws Exception {
         PythonApp.createIn(folder).python("-W", "error", app).in(folder).output();
     }
 }

@@ -38,7 +38,7 @@ final class PythonWheelTest {
         Path source = SdkPackages.fakeNative(folder, "windows-x64", "ibid.dll", true);
         pack("windows-x64", source);
         Path site = folder.resolve("site");
-        Command.of(PythonSdk.oldest(), "-m", "pip", "install", "--no-index", "--no-deps", "--only-binary=:all:")
+        Command.of(PythonSdk.interpreter(), "-m", "pip", "install", "--no-index", "--no-deps", "--only-binary=:all:")
                 .arguments("--platform=win_amd64", "--find-links", folder, "--target", site, "ibid")
                 .output();
         assertThat(site.resolve("ibid/native/ibid.dll")).hasContent("windows-x64");

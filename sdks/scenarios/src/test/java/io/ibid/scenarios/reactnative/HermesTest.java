@@ -117,7 +117,7 @@ final class HermesTest {
     @Test
     void the_screen_of_the_template_loads_and_has_right_types() throws Exception {
         assertThat(resultOf("templateScreen")).isEqualTo("'function'");
-        assertThat(NpmPackage.command(Programs.requireNode22(), "node_modules/.bin/tsc", "--project")
+        assertThat(NpmPackage.command(Programs.requireNode(), "node_modules/.bin/tsc", "--project")
                         .arguments(sdk.project().resolve("app/template"))
                         .output())
                 .isEmpty();

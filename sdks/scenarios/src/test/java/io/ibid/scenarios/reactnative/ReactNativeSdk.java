@@ -41,7 +41,7 @@ final class ReactNativeSdk extends Sdk {
         Stream.of("gcc", "nm", "mvn").forEach(Programs::require);
         NpmPackage.build();
         String ibid = classPathOfIbid();
-        NpmPackage.command(Programs.requireNode22(), "react-native/test/build.sh", output, ibid)
+        NpmPackage.command(Programs.requireNode(), "react-native/test/build.sh", output, ibid)
                 .with("JAVA_HOME", Command.JDK)
                 .output();
         List<String> words = List.of(

@@ -191,12 +191,12 @@ final class RustTest extends ScenarioSuite {
 
     @Test
     @Tag("long")
-    void an_app_on_tokio_runs_from_the_package_with_the_oldest_rust(@TempDir Path folder) throws Exception {
+    void an_app_on_tokio_runs_from_the_package(@TempDir Path folder) throws Exception {
         Path crate = unpackedCrate(folder);
         Command.of("cp", "-R", rust.sources().resolve("tests/app"), folder).output();
         Path app = folder.resolve("app");
-        oldestCargo(app, "add", "--path", crate).output();
-        assertThat(oldestCargo(app, "run").output())
+        cargoIn(app, "add", "--path", crate).output();
+        assertThat(cargoIn(app, "run").output())
                 .contains("a handler without a runtime", "a handler in a runtime", "has read 0 cars")
                 .doesNotContain("a line for the subscriber");
     }
@@ -267,12 +267,10 @@ final class RustTest extends ScenarioSuite {
                 .without("LD_LIBRARY_PATH");
     }
 
-    private static Command oldestCargo(Path project, Object... arguments) {
-        Path cargo = Programs.requireOldestCargo();
-        return Command.of(cargo)
+    private static Command cargoIn(Path project, Object... arguments) {
+        return Command.of(Programs.require("cargo"))
                 .arguments(arguments)
                 .in(project)
-                .with("RUSTC", cargo.resolveSibling("rustc"))
                 .with("CARGO_PROFILE_DEV_DEBUG", "false");
     }
 

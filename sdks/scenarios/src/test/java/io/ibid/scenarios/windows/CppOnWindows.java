@@ -18,7 +18,7 @@ public final class CppOnWindows extends WindowsSdk {
     void buildFromPackage(Path folder) throws Exception {
         Programs.require("cmake");
         Files.writeString(folder.resolve("CMakeLists.txt"), """
-                cmake_minimum_required(VERSION 3.16)
+                cmake_minimum_required(VERSION 4.4)
                 project(driver CXX)
                 find_package(ibid-cpp CONFIG REQUIRED)
                 add_executable(driver "$ENV{SDK}/test/driver.cpp")

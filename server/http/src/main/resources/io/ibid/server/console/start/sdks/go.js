@@ -4,7 +4,7 @@ import { javaString as literal } from '../literals.js';
 export const go = {
   id: 'go',
   label: 'Go',
-  needs: 'Go 1.24 or newer and a C compiler on Linux x64',
+  needs: 'Go 1.27 or newer and a C compiler on Linux x64',
   install: (version) => `tar -xzf ~/ibid-release/ibid-go-${version}-linux-x64.tar.gz
 go mod init hello
 go mod edit -replace example.com/ibid=./ibid-go`,

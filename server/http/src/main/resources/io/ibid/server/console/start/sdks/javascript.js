@@ -4,7 +4,7 @@ import { javaScriptString as literal } from '../literals.js';
 export const javascript = {
   id: 'javascript',
   label: 'JavaScript',
-  needs: 'Node 22.12 or newer',
+  needs: 'Node 26 or newer',
   install: (version) => `npm init --yes
 npm install ~/ibid-release/ibid-sdk-${version}.tgz`,
   file: 'hello.mjs',

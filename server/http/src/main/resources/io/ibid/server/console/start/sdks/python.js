@@ -4,7 +4,7 @@ import { javaString as literal } from '../literals.js';
 export const python = {
   id: 'python',
   label: 'Python',
-  needs: 'Python 3.10 or newer',
+  needs: 'Python 3.15 or newer',
   install: () => `python3 -m venv .venv
 .venv/bin/pip install cbor2
 .venv/bin/pip install --no-index --find-links ~/ibid-release ibid`,

@@ -4,7 +4,7 @@ import { rustString as literal } from '../literals.js';
 export const rust = {
   id: 'rust',
   label: 'Rust',
-  needs: 'Rust 1.85 or newer on Linux x64',
+  needs: 'Rust 1.100 or newer on Linux x64',
   install: (version) => `cargo init --name hello
 tar -xzf ~/ibid-release/ibid-${version}.crate
 cargo add ibid --path ibid-${version}
