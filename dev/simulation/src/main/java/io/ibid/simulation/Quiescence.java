@@ -12,6 +12,10 @@ final class Quiescence {
     static final long QUIET_US = 5_000_000;
 
     private static final long STAGING_POLL_US = 100_000;
+
+    /** Another device may commit its peer info during the wait for the last one's heartbeat. */
+    private static final int LATE_HEARTBEATS = 10;
+
     private static final long NEVER = Long.MIN_VALUE;
 
     private final VirtualTime time;
@@ -51,7 +55,7 @@ final class Quiescence {
     void await(long overtimeUs, long heartbeatUs) {
         long deadlineUs = time.nowUs() + overtimeUs;
         while ((time.nowUs() < deadlineUs && isActive())
-                || time.nowUs() < Math.min(lastPeerInfoUs, deadlineUs) + heartbeatUs) {
+                || time.nowUs() < Math.min(lastPeerInfoUs, deadlineUs + LATE_HEARTBEATS * heartbeatUs) + heartbeatUs) {
             time.runUntil(time.nowUs() + QUIET_US);
         }
         finishUnitsInFlight();

@@ -73,6 +73,17 @@ class QuiescenceTest extends SessionFixture {
     }
 
     @Test
+    void a_run_awaits_the_heartbeat_of_a_peer_info_that_comes_during_that_wait() {
+        time.after(10 * SECOND_US, quiescence::onPeerInfo);
+        time.after(28 * SECOND_US, quiescence::onPeerInfo);
+        time.runUntil(10 * SECOND_US);
+
+        quiescence.await(5 * SECOND_US, 20 * SECOND_US);
+
+        assertThat(time.nowUs()).isGreaterThanOrEqualTo(48 * SECOND_US);
+    }
+
+    @Test
     void a_crowded_peer_gets_a_foreign_commit_acknowledged_with_its_next_keepalive() {
         try (Tuning.Scope crowded =
                 Tuning.production().with(SyncThreshold.CROWD_SESSIONS, 0).install()) {
