@@ -212,6 +212,23 @@ class OwnSetsTest {
     }
 
     @Test
+    void a_saved_login_from_before_the_servers_clock_went_back_does_not_pass_for_newer() {
+        serverMs = 1_000;
+        Login saved = complete("ann", "a");
+        logIn(saved);
+        sets().setFollowed(true);
+        serverMs = 0;
+        logIn(complete("ann", "a", "b")); // the device fails to save this one
+        apply("a", "b");
+        write("a", "b");
+
+        restart();
+        logIn(saved);
+
+        assertThat(shown()).isEqualTo("ab");
+    }
+
+    @Test
     void a_truncated_set_evicts_only_when_it_is_complete() {
         logIn(new Login(complete("ann", "a", "b", "c", "d").grant(), List.of()));
         write("a", "b", "c", "d");

@@ -14,7 +14,6 @@ import io.ibid.core.store.image.SetTable;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.peer.OwnSets;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +43,9 @@ final class OwnRights implements OwnSets {
 
     /** The sets of the present login's credential. Invariant: if this is not null, neither is {@link #sets}. */
     private @Nullable LoginSets credential;
+
+    /** The latest time in any credential of that user in this process. A restart may find each of them as the saved login. */
+    private long latestCredentialMs;
 
     private boolean isFollowed;
     private volatile Phase phase = Phase.BEFORE_FIRST_LOGIN;
@@ -115,6 +117,8 @@ final class OwnRights implements OwnSets {
                 phase = Phase.LOGGED_OUT;
             }
             sets = next == null ? null : setsFor(login.grant().userId(), next);
+            long earlierMs = login.grant().userId().equals(userId) ? latestCredentialMs : 0;
+            latestCredentialMs = next == null ? earlierMs : Math.max(earlierMs, next.evaluatedAtMs());
             salvaged = SetMembers.EMPTY;
             userId = login.grant().userId();
         }
@@ -186,10 +190,8 @@ final class OwnRights implements OwnSets {
 
     @Override
     public void update(HeldSets next) {
-        // A server's clock may have gone back, and the credential that the device already holds must not pass for
-        // newer.
-        long atMs = Math.max(
-                next.evaluatedAtMs(), Objects.requireNonNull(credential).evaluatedAtMs());
+        // A server's clock may have gone back, and no credential that the device has had may pass for newer.
+        long atMs = Math.max(next.evaluatedAtMs(), latestCredentialMs);
         moveTo(
                 new HeldSets(next.members(), next.pending(), next.epoch(), atMs),
                 set -> next.epoch() == HeldSets.NO_EPOCH);
