@@ -34,8 +34,7 @@ final class ChannelLab {
     static final String ADD_BOB = admin("a", "bob");
 
     private static final List<String> COLLECTIONS = List.of("members", "teams", "channels", "notes");
-    private static final PermissionsTemplate TEMPLATE =
-            PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse("""
+    static final PermissionsTemplate TEMPLATE = PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse("""
             {"sets": [
               {"name": "me", "query": "SELECT _id FROM users WHERE _id = :user"},
               {"name": "teams", "query": "SELECT _id.team FROM teams WHERE _id.who = :user"},
@@ -108,7 +107,7 @@ final class ChannelLab {
         database(server)
                 .sync()
                 .loginRecorder()
-                .record(new LoginOnDevice(device, store, grant, TEMPLATE, clockAheadMs), () -> {});
+                .record(new LoginOnDevice(device, store, grant, TEMPLATE, clockAheadMs), ignored -> {});
         lab.run(50);
     }
 
@@ -120,7 +119,7 @@ final class ChannelLab {
                 .record(
                         new LoginOnDevice(
                                 device.peerKey(), null, grant(user, issuedAtMs, Grant.NEVER), TEMPLATE, 0, nowMs()),
-                        () -> {});
+                        ignored -> {});
         lab.run(50);
     }
 

@@ -11,11 +11,17 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Schemas;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.removal.LoginOnDevice;
+import io.ibid.core.removal.LoginRecorder;
 import io.ibid.core.store.Commit;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.ConnectorEvent;
 import io.ibid.core.store.record.Record;
@@ -39,6 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -149,6 +156,20 @@ class SelfGrantTest {
 
         assertNothingIsUndone();
         assertThat(chat.isAdmin("bob")).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CLUSTER_OUTCOME_UNKNOWN, true", "CLUSTER_UNAVAILABLE, true", "STORE_BACKEND, false"})
+    void a_login_fails_only_if_its_record_cannot_be_retried(ErrorCode code, boolean fails) {
+        IbidException failure = new IbidException(code, "planted");
+        Writer failing = (decision, done) -> done.accept(new Decided.Failed(failure));
+        LoginRecorder recorder = new LoginRecorder(() -> failing, database(server)::published, Lab.process(server));
+        Grant dan = ChannelLab.grant("dan", chat.nowMs(), Grant.NEVER);
+        List<Throwable> outcome = new ArrayList<>();
+
+        recorder.record(new LoginOnDevice(bob.peerKey(), null, dan, ChannelLab.TEMPLATE, 0), outcome::add);
+
+        assertThat(outcome).containsExactly(fails ? failure : null);
     }
 
     @Test

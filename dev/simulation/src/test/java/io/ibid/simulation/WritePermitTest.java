@@ -401,7 +401,7 @@ class WritePermitTest {
                     .record(
                             new LoginOnDevice(
                                     tablet.peerKey(), database(tablet).store().storeId(), grant, ROSTER, 0),
-                            () -> {});
+                            ignored -> {});
         }
         lab.run(100);
         return tablet;
@@ -436,7 +436,7 @@ class WritePermitTest {
         database(server)
                 .sync()
                 .loginRecorder()
-                .record(new LoginOnDevice(bob.peerKey(), null, supervisor, allOrders, 0), () -> {});
+                .record(new LoginOnDevice(bob.peerKey(), null, supervisor, allOrders, 0), ignored -> {});
         lab.run(2_000);
 
         SignerRights rights = new SignerRights((device, grant, credential) -> null, crew.shops::wallMs);

@@ -136,7 +136,7 @@ class UndoCommandTest {
         Database core = server.database.engine().database();
         server.database
                 .localState()
-                .awaitDurable(done -> core.sync().loginRecorder().record(login, () -> done.accept(null)));
+                .awaitDurable(done -> core.sync().loginRecorder().record(login, done));
         write(server.database, "INSERT INTO members DOCUMENTS ({'_id': 'dan', 'product': 1})");
         long mistake = write(server.database, "DELETE FROM products WHERE true");
         long removal = write(server.database, "DELETE FROM members WHERE true");

@@ -170,7 +170,7 @@ final class TeamServer {
                 .loginRecorder()
                 .record(
                         new LoginOnDevice(device.peerKey(), store, login.grant(), template, /* clockAheadMs= */ 0),
-                        () -> done.accept(login));
+                        failure -> done.accept(failure == null ? login : null));
     }
 
     /** Returns null if the device cannot reach the server, or if the sets are unavailable. */

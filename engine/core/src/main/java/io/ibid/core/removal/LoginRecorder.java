@@ -11,6 +11,7 @@ import io.ibid.core.store.read.Published;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,6 +24,8 @@ public final class LoginRecorder {
     private static final Logger log = Logs.of(LoginRecorder.class);
 
     private static final long RETRY_MS = 2_000;
+    private static final List<ErrorCode> FINAL_FAILURES =
+            List.of(ErrorCode.STORE_CLOSED, ErrorCode.CLUSTER_UNAVAILABLE, ErrorCode.CLUSTER_OUTCOME_UNKNOWN);
 
     private final Supplier<Writer> writers;
     private final Supplier<Published> snapshots;
@@ -44,27 +47,29 @@ public final class LoginRecorder {
      * Stores the login, unless it is known or the database has no logins with sets.
      *
      * @param done called on the loop, perhaps at once, when the record is durable or its first write has failed. A full
-     *     disk must not keep users from logging in, and a renewal does not wait for the write lock
+     *     disk must not keep users from logging in, and a renewal does not wait for the write lock. It gets the failure if
+     *     this server has closed or lost the lead, and so cannot retry. The login must then fail
      */
-    public void record(LoginOnDevice login, Runnable done) {
+    public void record(LoginOnDevice login, Consumer<@Nullable Throwable> done) {
         DeviceHistory known = historyIfRecorded(login);
         if (known == null || known.with(login).equals(known)) {
-            done.run();
+            done.accept(null);
         } else if (known.isRenewedBy(login)) {
-            write(login, () -> {});
-            done.run();
+            write(login, ignored -> {});
+            done.accept(null);
         } else {
             write(login, done);
         }
     }
 
-    private void write(LoginOnDevice login, Runnable done) {
+    private void write(LoginOnDevice login, Consumer<@Nullable Throwable> done) {
         writers.get().submitBlob(head -> head.localState(LoginLedger.of(head).add(head, login)), decided -> {
-            if (decided instanceof Decided.Failed(Throwable cause)
-                    && !(cause instanceof IbidException failure && failure.code() == ErrorCode.STORE_CLOSED)) {
-                retryLater(login, cause);
+            Throwable failure = decided instanceof Decided.Failed(Throwable cause) ? cause : null;
+            boolean isFinal = failure instanceof IbidException known && FINAL_FAILURES.contains(known.code());
+            if (failure != null && !isFinal) {
+                retryLater(login, failure);
             }
-            done.run();
+            done.accept(isFinal ? failure : null);
         });
     }
 
@@ -81,7 +86,7 @@ public final class LoginRecorder {
     private void retry() {
         List<LoginOnDevice> due = List.copyOf(unrecorded.values());
         unrecorded.clear();
-        due.forEach(login -> write(login, () -> {}));
+        due.forEach(login -> write(login, ignored -> {}));
     }
 
     /** Returns null if the login needs no record. */

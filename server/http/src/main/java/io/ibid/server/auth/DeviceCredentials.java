@@ -286,7 +286,7 @@ public final class DeviceCredentials {
         try {
             database.localState().awaitDurable(done -> {
                 try {
-                    core.sync().loginRecorder().record(login, () -> done.accept(null));
+                    core.sync().loginRecorder().record(login, done);
                 } catch (IbidException unreadable) {
                     done.accept(unreadable);
                 }

@@ -136,7 +136,7 @@ final class SessionRights {
                                     peer.grant(),
                                     template,
                                     handshake.remoteClockAheadMs()),
-                            () -> {});
+                            ignored -> {});
         }
     }
 
