@@ -54,11 +54,14 @@ final class Quiescence {
      */
     void await(long overtimeUs, long heartbeatUs) {
         long deadlineUs = time.nowUs() + overtimeUs;
-        while ((time.nowUs() < deadlineUs && isActive())
-                || time.nowUs() < Math.min(lastPeerInfoUs, deadlineUs + LATE_HEARTBEATS * heartbeatUs) + heartbeatUs) {
-            time.runUntil(time.nowUs() + QUIET_US);
-        }
-        finishUnitsInFlight();
+        BooleanSupplier awaitsHeartbeat =
+                () -> time.nowUs() < Math.min(lastPeerInfoUs, deadlineUs + LATE_HEARTBEATS * heartbeatUs) + heartbeatUs;
+        do {
+            while ((time.nowUs() < deadlineUs && isActive()) || awaitsHeartbeat.getAsBoolean()) {
+                time.runUntil(time.nowUs() + QUIET_US);
+            }
+            finishUnitsInFlight();
+        } while (awaitsHeartbeat.getAsBoolean());
     }
 
     private boolean isActive() {

@@ -84,6 +84,16 @@ class QuiescenceTest extends SessionFixture {
     }
 
     @Test
+    void a_run_awaits_the_heartbeat_of_a_peer_info_that_comes_while_the_last_unit_finishes() {
+        stagedUntilUs = Long.MAX_VALUE;
+        time.after(16 * SECOND_US, quiescence::onPeerInfo);
+
+        quiescence.await(15 * SECOND_US, 20 * SECOND_US);
+
+        assertThat(time.nowUs()).isGreaterThanOrEqualTo(36 * SECOND_US);
+    }
+
+    @Test
     void a_crowded_peer_gets_a_foreign_commit_acknowledged_with_its_next_keepalive() {
         try (Tuning.Scope crowded =
                 Tuning.production().with(SyncThreshold.CROWD_SESSIONS, 0).install()) {
