@@ -11,16 +11,13 @@ class AttachmentToken(typing.TypedDict):
     metadata: dict[str, typing.Any]
 
 
-class _TasksRequired(typing.TypedDict):
+class Tasks(typing.TypedDict):
+    """A document of tasks."""
+
     _id: str
     # Writes must meet CHECK (title != ''). A value that is read may fail it.
     title: str
-
-
-class Tasks(_TasksRequired, total=False):
-    """A document of tasks."""
-
-    done: bool | None
-    deleted: bool | None
-    createdAt: int | None
-    photo: AttachmentToken | None
+    done: typing.NotRequired[bool | None]
+    deleted: typing.NotRequired[bool | None]
+    createdAt: typing.NotRequired[int | None]
+    photo: typing.NotRequired[AttachmentToken | None]

@@ -6,7 +6,6 @@ import io.ibid.core.query.schema.ShapeKind;
 import io.ibid.transfer.message.Printable;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,10 +13,7 @@ import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes a Python module of {@code TypedDict}s, which imports only {@code typing}. Python 3.10 lacks
- * {@code NotRequired}, so a type with both kinds of fields inherits the required ones.
- */
+/** Writes a Python module of {@code TypedDict}s, which imports only {@code typing}. */
 final class PythonSource {
     private static final List<String> RESERVED = List.of("AttachmentToken", "False", "None", "True");
 
@@ -46,15 +42,6 @@ final class PythonSource {
     private final Set<String> takenNames =
             new HashSet<>(List.of("bool", "bytes", "dict", "float", "int", "list", "str", "typing"));
 
-    /** Either the required or the optional fields of a type. */
-    private record FieldGroup(boolean isRequired, Map<String, FieldShape> fields) {
-        static FieldGroup of(FieldShape object, boolean isRequired) {
-            Map<String, FieldShape> fields = new LinkedHashMap<>(object.fields());
-            fields.values().removeIf(field -> field.required() != isRequired);
-            return new FieldGroup(isRequired, fields);
-        }
-    }
-
     PythonSource(Map<String, FieldShape> collections) {
         types = new NamedTypes(collections, RESERVED);
         takenNames.addAll(RESERVED);
@@ -67,60 +54,42 @@ final class PythonSource {
         if (types.hasAttachments()) {
             blocks.add(ATTACHMENT);
         }
-        // Python evaluates annotations, so a type must follow those of its fields.
-        types.all().reversed().forEach(type -> blocks.addAll(definitions(type)));
+        // The functional syntax evaluates its types at once, so a type must follow those of its fields.
+        types.all().reversed().forEach(type -> blocks.add(fitsClassBody(type) ? asClass(type) : asCall(type)));
         return String.join("\n\n", blocks);
     }
 
-    /** Returns the private bases of a type, and then its class. */
-    private List<String> definitions(NamedType type) {
-        List<FieldGroup> groups =
-                new ArrayList<>(List.of(FieldGroup.of(type.shape(), true), FieldGroup.of(type.shape(), false)));
-        groups.removeIf(group -> group.fields().isEmpty());
-        FieldGroup own = !groups.isEmpty() && fitsClassBody(groups.getLast())
-                ? groups.removeLast()
-                : new FieldGroup(true, Map.of());
-        Map<String, String> bases = new LinkedHashMap<>();
-        for (FieldGroup group : groups) {
-            String name = "_" + type.name() + (group.isRequired() ? "Required" : "Optional");
-            bases.put(name, fitsClassBody(group) ? header(name, TYPED_DICT, group) + body(group) : call(name, group));
-        }
-        List<String> definitions = new ArrayList<>(bases.values());
-        definitions.add(header(type.name(), bases.isEmpty() ? TYPED_DICT : String.join(", ", bases.keySet()), own)
-                + INDENT
-                + docstring(type.description())
-                + (own.fields().isEmpty() ? "" : "\n" + body(own)));
-        return definitions;
-    }
-
-    private boolean fitsClassBody(FieldGroup group) {
-        return group.fields().keySet().stream()
+    private boolean fitsClassBody(NamedType type) {
+        return type.shape().fields().keySet().stream()
                 .allMatch(name -> IDENTIFIER.matcher(name).matches() && !takenNames.contains(name));
     }
 
-    private static String header(String name, String bases, FieldGroup group) {
-        return "class " + name + "(" + bases + (group.isRequired() ? "" : ", total=False") + "):\n";
+    private String asClass(NamedType type) {
+        String body = fields(type, INDENT, (name, annotation) -> name + ": " + annotation);
+        return header(type, TYPED_DICT) + (body.isEmpty() ? "" : "\n" + body);
     }
 
-    private String body(FieldGroup group) {
-        return lines(group, INDENT, (name, type) -> name + ": " + type);
+    /** The keys of the functional syntax may be any strings. It has no docstring, so a class inherits from it. */
+    private String asCall(NamedType type) {
+        String base = "_" + type.name() + "Fields";
+        return base + " = " + TYPED_DICT + "(\n    \"" + base + "\",\n    {\n"
+                + fields(type, INDENT + INDENT, (key, annotation) -> '"' + escape(key) + "\": " + annotation + ",")
+                + "    },\n)\n\n\n" + header(type, base);
     }
 
-    /** Returns a definition in the functional syntax, whose keys may be any strings. */
-    private String call(String name, FieldGroup group) {
-        return name + " = " + TYPED_DICT + "(\n    \"" + name + "\",\n    {\n"
-                + lines(group, INDENT + INDENT, (key, type) -> '"' + escape(key) + "\": " + type + ",")
-                + "    },\n" + (group.isRequired() ? "" : "    total=False,\n") + ")\n";
+    private static String header(NamedType type, String base) {
+        return "class " + type.name() + "(" + base + "):\n" + INDENT + docstring(type.description());
     }
 
-    private String lines(FieldGroup group, String indent, BiFunction<String, String, String> declaration) {
+    private String fields(NamedType type, String indent, BiFunction<String, String, String> declaration) {
         StringBuilder out = new StringBuilder();
-        group.fields().forEach((name, field) -> {
+        type.shape().fields().forEach((name, field) -> {
             String remark = NamedTypes.remark(field);
             if (remark != null) {
                 out.append(indent + "# " + Printable.line(remark) + "\n");
             }
-            out.append(indent + declaration.apply(name, type(field)) + "\n");
+            String annotation = field.required() ? type(field) : "typing.NotRequired[" + type(field) + "]";
+            out.append(indent + declaration.apply(name, annotation) + "\n");
         });
         return out.toString();
     }
