@@ -2,7 +2,7 @@
 
 import contextlib
 import os
-from collections.abc import Iterator
+from collections.abc import Generator
 from datetime import timedelta
 from pathlib import Path
 
@@ -17,7 +17,7 @@ SCHEMA = (APP_FOLDER / "schema.dql").read_text(encoding="utf-8-sig")
 
 
 @contextlib.contextmanager
-def open_database(device: str) -> Iterator[Ditto]:
+def open_database(device: str) -> Generator[Ditto]:
     """Does not wait for the server, so the app opens offline too."""
     with Ditto.open(DittoConfig("tasks", DittoConfigConnect.server(SERVER), APP_FOLDER / f"ditto-{device}")) as ditto:
         prepare(ditto)

@@ -20,7 +20,7 @@ Classifier: Framework :: AsyncIO
 Classifier: Topic :: Database :: Database Engines/Servers
 Classifier: Typing :: Typed
 Requires-Python: >=3.15
-Requires-Dist: cbor2>=5.9
+Requires-Dist: cbor2>=6.4
 Description-Content-Type: text/markdown
 
 {readme}"""

@@ -10,7 +10,7 @@ import threading
 import traceback
 import weakref
 from collections.abc import Callable, Coroutine
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 from typing import Any
 
@@ -29,7 +29,7 @@ NOTATIONS: dict[str, Callable[[Any], object]] = {
     "$decimal": Decimal,
     "$bytes": bytes.fromhex,
     "$float": lambda bits: struct.unpack(">d", bytes.fromhex(bits))[0],
-    "$instant": lambda micros: datetime.fromtimestamp(0, timezone.utc) + timedelta(microseconds=int(micros)),
+    "$instant": lambda micros: datetime.fromtimestamp(0, UTC) + timedelta(microseconds=int(micros)),
     "$attachment": created.get,
 }
 

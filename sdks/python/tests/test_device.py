@@ -80,7 +80,7 @@ def test_a_timeout_leaves_no_watch_behind(ditto: Ditto) -> None:
     commit = ditto.store.execute_sync("INSERT INTO cars DOCUMENTS ({})").commit_id
     with pytest.raises(TimeoutError):
         ditto.sync.when_synced(commit).result(0.01)
-    with pytest.raises(asyncio.TimeoutError):
+    with pytest.raises(TimeoutError):
         asyncio.run(asyncio.wait_for(ditto.sync.when_synced(commit), 0.01))
     gc.collect()
     assert not ditto._queue._receivers

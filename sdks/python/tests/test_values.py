@@ -9,7 +9,7 @@ import random
 import uuid
 from collections.abc import Iterator
 from dataclasses import dataclass
-from datetime import date, datetime, time, timedelta, timezone
+from datetime import UTC, date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from pathlib import Path
 from typing import Annotated, Any, NamedTuple, TypedDict
@@ -32,7 +32,7 @@ def store(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Store]:
         yield ditto.store
 
 
-class Color(str, enum.Enum):
+class Color(str, enum.Enum):  # noqa: UP042, since its str() is not its value
     RED = "red"
 
 
@@ -132,7 +132,7 @@ def test_plain_values_are_stored_as_json_writes_them(store: Store) -> None:
         {uuid.UUID(int=7): 1, Decimal("1.50"): 2, date(2026, 1, 2): 3},
         date(26, 3, 15),
         time(1, 2, 3, 4000),
-        time(1, 2, tzinfo=timezone.utc),
+        time(1, 2, tzinfo=UTC),
         timedelta(0),
         timedelta(days=400, seconds=3610),
         timedelta(microseconds=-1500),

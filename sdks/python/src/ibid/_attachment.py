@@ -1,7 +1,5 @@
 """Attachments, and the fetching of their data."""
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import io
@@ -9,7 +7,7 @@ import os
 import weakref
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any, BinaryIO, TypedDict
+from typing import Any, BinaryIO, Self, TypedDict
 
 import cbor2
 
@@ -72,7 +70,7 @@ class Attachment:
         """Lets the database delete the data once no document and no unfinished call needs it, as collection does."""
         self._pin = None
 
-    def __enter__(self) -> Attachment:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -3,18 +3,16 @@
 import dataclasses
 from collections.abc import Callable
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import Any, ClassVar
 
 from ._errors import AuthenticationError
 from ._observer import KEEP_MANY, Observer, Questions
 from ._pending import Pending
 from ._properties import SnakeCaseProperties
 from ._queue import Queue, ignore
+lazy from ._ditto import Ditto  # That module imports this one.
 
-if TYPE_CHECKING:
-    from ._ditto import Ditto
-
-ExpirationHandler = Callable[["Ditto", timedelta], object]
+type ExpirationHandler = Callable[[Ditto, timedelta], object]
 
 
 class AuthenticationProvider(str):
@@ -35,7 +33,7 @@ class AuthenticationStatus:
 class Authenticator(SnakeCaseProperties):
     """Logs in at the database's server. Without a server its calls fail with `sdk/unsupported`."""
 
-    def __init__(self, queue: Queue, ditto: "Ditto") -> None:
+    def __init__(self, queue: Queue, ditto: Ditto) -> None:
         self._queue = queue
         self._ditto = ditto
         self._handler: ExpirationHandler | None = None

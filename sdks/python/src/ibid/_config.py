@@ -1,7 +1,5 @@
 """The options with which a database opens."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The device's report to the server, and the size of its files."""
 
-from __future__ import annotations
-
 import functools
 import json
 from collections.abc import Callable, Mapping

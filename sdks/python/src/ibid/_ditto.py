@@ -1,11 +1,9 @@
 """Opening and closing a database."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any
+from typing import Any, Self
 
 import cbor2
 
@@ -149,13 +147,13 @@ class Ditto(SnakeCaseProperties):
             closing.result()
         return closing
 
-    def __enter__(self) -> Ditto:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:
         self.close().result()
 
-    async def __aenter__(self) -> Ditto:
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *_: object) -> None:

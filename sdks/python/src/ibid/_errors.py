@@ -25,7 +25,7 @@ class AuthenticationError(DittoError):
     """The provider's JSON for the app."""
 
 
-class ErrorCode(str, enum.Enum):
+class ErrorCode(enum.StrEnum):
     """The kinds of failures. Each equals its text, which is the same in all SDKs."""
 
     ACTIVATION_LICENSE_TOKEN_VERIFICATION_FAILED = "activation/license-token-verification-failed"
@@ -79,6 +79,3 @@ class ErrorCode(str, enum.Enum):
     VALIDATION_INVALID_CBOR = "validation/invalid-cbor"
     VALIDATION_INVALID_JSON = "validation/invalid-json"
     VALIDATION_TYPE_MISMATCH = "validation/type-mismatch"
-
-    def __str__(self) -> str:
-        return self.value

@@ -1,11 +1,9 @@
 """The watches of the library, as the app sees them."""
 
-from __future__ import annotations
-
 import threading
 from collections import deque
 from collections.abc import AsyncGenerator, Callable, Generator
-from typing import Any, Generic, TypeVar
+from typing import Any, Self
 
 import cbor2
 
@@ -14,9 +12,6 @@ from ._callbacks import CallbackRunner
 from ._errors import DittoError, ErrorCode
 from ._pending import Pending, log
 from ._queue import Arguments, Queue, error_of
-
-T = TypeVar("T")
-W = TypeVar("W", bound="Watch")
 
 # The numbers of unread events that an observer keeps. A further event replaces the oldest.
 KEEP_LATEST = 1
@@ -48,19 +43,19 @@ class Watch:
         """The same as `cancel`."""
         self.cancel()
 
-    def __enter__(self: W) -> W:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:
         self.cancel()
 
-    async def __aenter__(self: W) -> W:
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *_: object) -> None:
         self.cancel()
 
-    def _list_in(self: W, active: dict[W, None]) -> W:
+    def _list_in(self, active: dict[Self, None]) -> Self:
         active[self] = None
         self._ended._on_done(lambda: active.pop(self))
         return self
@@ -88,7 +83,7 @@ class Watch:
             log.error("%s has ended with a failure: %s", self._method, failure)
 
 
-class Observer(Watch, Generic[T]):
+class Observer[T](Watch):
     """Passes a state and then each change to a callback, one call at a time.
 
     Without a callback, read it in one `for` or `async for` loop. Leaving that loop cancels the observer.
@@ -111,7 +106,7 @@ class Observer(Watch, Generic[T]):
         self._wakeup: Pending[None] = Pending()
         super().__init__(queue, method, arguments)
 
-    def __iter__(self) -> Generator[T, None, None]:
+    def __iter__(self) -> Generator[T]:
         self._claim()
         with self:
             while (wakeup := self._next_wakeup()) is not None:
@@ -121,7 +116,7 @@ class Observer(Watch, Generic[T]):
                 else:
                     wakeup.result()
 
-    async def __aiter__(self) -> AsyncGenerator[T, None]:
+    async def __aiter__(self) -> AsyncGenerator[T]:
         self._claim()
         with self:
             while (wakeup := self._next_wakeup()) is not None:

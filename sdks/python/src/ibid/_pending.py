@@ -9,11 +9,9 @@ import math
 import threading
 import time
 from collections.abc import Callable, Coroutine, Generator
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from ._native import reject_fork
-
-T = TypeVar("T")
 
 log = logging.getLogger("ibid")
 
@@ -25,7 +23,7 @@ _AWAITS_PER_YIELD = 64
 _finished_awaits = itertools.count(1)
 
 
-class Pending(Coroutine[Any, Any, T], Generic[T]):
+class Pending[T](Coroutine[Any, Any, T]):
     """A call that has started. Await it, or block with `result()`.
 
     It runs even if nobody waits. asyncio accepts it wherever it accepts a coroutine. Thread-safe.
@@ -164,7 +162,7 @@ class Pending(Coroutine[Any, Any, T], Generic[T]):
             self._remove(gate.release)
         return self.done()
 
-    def _suspend(self) -> Generator[Any, None, None]:
+    def _suspend(self) -> Generator[Any]:
         reject_fork()
         loop = asyncio.get_running_loop()
         gate = asyncio.Event()
@@ -180,13 +178,13 @@ class Pending(Coroutine[Any, Any, T], Generic[T]):
             self._remove(wake)
 
 
-def finished(value: T) -> Pending[T]:
+def finished[T](value: T) -> Pending[T]:
     pending: Pending[T] = Pending()
     pending._settle(value)
     return pending
 
 
-def run_on_thread(work: Callable[[], T], pending: Pending[T]) -> None:
+def run_on_thread[T](work: Callable[[], T], pending: Pending[T]) -> None:
     """Settles a call with the outcome of blocking work."""
 
     def run() -> None:

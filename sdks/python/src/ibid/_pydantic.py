@@ -7,11 +7,9 @@ import typing
 from collections import deque
 from collections.abc import Callable
 from decimal import Decimal
-from typing import Any, TypeVar
+from typing import Any
 
 from ._errors import DittoError, ErrorCode
-
-T = TypeVar("T")
 
 _SEQUENCES = (list, tuple, deque)
 _MASK = "**********"
@@ -36,7 +34,7 @@ def dump(model: Any, is_foreign: Callable[[object], bool]) -> object:
         raise TypeError('Pydantic omits the private attribute _id; declare it as `id: str = Field(alias="_id")`')
     try:
         written = write(mode="json", by_alias=True)
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         written = write(mode="json", by_alias=True, exclude=_paths(write(by_alias=False), is_omitted))
     return _merge(native, written, is_omitted)
 
@@ -94,7 +92,7 @@ def dump_other(value: object) -> object:
     raise TypeError(f"a {kind.__name__} has no stored form; pass a dict or a dataclass, or use ibid.register_converter")
 
 
-def load(kind: type[T], row: dict[str, Any]) -> T:
+def load[T](kind: type[T], row: dict[str, Any]) -> T:
     if typing.is_typeddict(kind):
         return typing.cast("T", row)
     try:

@@ -5,7 +5,7 @@ import functools
 import itertools
 import threading
 from collections.abc import Callable, Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 import cbor2
 
@@ -15,8 +15,6 @@ from ._errors import DittoError, ErrorCode
 from ._pending import Pending, finished, log
 from ._values import Encoder
 
-T = TypeVar("T")
-
 Arguments = Mapping[str, object]
 Receiver = Callable[[int, bytes], None]
 """Takes the status and the bytes of a message. It neither blocks nor runs the app's code."""
@@ -24,7 +22,7 @@ Receiver = Callable[[int, bytes], None]
 _CALLBACK_GRACE_SECONDS = 1
 _MAX_WARNINGS = 1000
 _warnings: set[str] = set()
-_open_queues: set["Queue"] = set()
+_open_queues: set[Queue] = set()
 
 
 def ignore(_: object) -> None:
@@ -84,7 +82,7 @@ class Queue:
             raise error_of(status, body)
         return cbor2.loads(body)
 
-    def send(self, method: str, convert: Callable[[Any], T], /, **arguments: object) -> Pending[T]:
+    def send[T](self, method: str, convert: Callable[[Any], T], /, **arguments: object) -> Pending[T]:
         """Starts a request that always runs to its end."""
         return self.start(self.new_id(), method, encode(arguments), lambda body: convert(cbor2.loads(body)))
 
@@ -98,7 +96,7 @@ class Queue:
         if not self.is_closing and not _native.is_forked:
             self._submit(self.new_id(), method, encode(arguments), receive)
 
-    def start(self, call_id: int, method: str, request: bytes, convert: Callable[[bytes], T]) -> Pending[T]:
+    def start[T](self, call_id: int, method: str, request: bytes, convert: Callable[[bytes], T]) -> Pending[T]:
         """Starts an encoded request. `convert` receives the bytes of the reply, on any thread."""
         self._check_open()
         pending: Pending[T] = Pending()

@@ -5,12 +5,10 @@ import enum
 import functools
 import re
 import typing
-from typing import Any, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 
-def from_fields(kind: type[T], fields: dict[str, Any]) -> T:
+def from_fields[T](kind: type[T], fields: dict[str, Any]) -> T:
     """Ignores unknown fields, and takes None for absent ones."""
     layout = _layout(typing.cast("type", kind))
     return kind(**{name: _from_value(hint, fields.get(key)) for name, key, hint in layout})
@@ -34,6 +32,6 @@ def _from_value(hint: Any, value: Any) -> object:
     container = typing.get_origin(hint)
     if container in (list, set):
         return container(_from_value(typing.get_args(hint)[0], item) for item in value or ())
-    if isinstance(hint, enum.EnumMeta):
+    if isinstance(hint, enum.EnumType):
         return hint(value)
     return from_fields(hint, value) if isinstance(hint, type) and dataclasses.is_dataclass(hint) else value

@@ -1,18 +1,14 @@
 """The results of statements, and the differences between them."""
 
-from __future__ import annotations
-
 import dataclasses
 import struct
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Any, TypeVar, overload
+from typing import Any, Self, overload
 
 import cbor2
 
 from . import _pydantic
 from ._queue import process
-
-T = TypeVar("T")
 
 _ROW_LENGTH = struct.Struct(">i")
 
@@ -38,7 +34,7 @@ class QueryResultItem(Mapping[str, Any]):
             value = self._value = cbor2.loads(self._cbor)
         return value
 
-    def decode(self, kind: type[T]) -> T:
+    def decode[T](self, kind: type[T]) -> T:
         """Returns the row as a dataclass or a model, which Pydantic validates, or unchecked as a TypedDict."""
         return _pydantic.load(kind, cbor2.loads(self._cbor))
 
@@ -95,14 +91,14 @@ class QueryResult(Sequence[QueryResultItem]):
         """The commit of a mutation, for `Sync.when_synced`. It is None for a read, and until a transaction commits."""
         return None if self._commit is None else self._commit.id
 
-    def decode(self, kind: type[T]) -> list[T]:
+    def decode[T](self, kind: type[T]) -> list[T]:
         """Returns each row as `QueryResultItem.decode` does."""
         return [item.decode(kind) for item in self.items]
 
     def close(self) -> None:
         """Does nothing, since a result holds only memory. Programs for Ditto call it."""
 
-    def __enter__(self) -> QueryResult:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:

@@ -5,7 +5,7 @@ import inspect
 import os
 from collections.abc import Awaitable, Callable, Coroutine, Mapping
 from pathlib import Path
-from typing import Any, TypeVar, overload
+from typing import Any, overload
 
 from ._attachment import Attachment, Fetch, FetchProgress, Pin
 from ._callbacks import running_loop
@@ -23,8 +23,6 @@ from ._transaction import (
     result_beside_writer,
     would_stall_writer,
 )
-
-T = TypeVar("T")
 
 
 class Store:
@@ -81,11 +79,11 @@ class Store:
     def transaction(self, *, is_read_only: bool = False, hint: str | None = None) -> TransactionScope: ...
 
     @overload
-    def transaction(
+    def transaction[T](
         self, function: Callable[[Transaction], Awaitable[T]], *, is_read_only: bool = False, hint: str | None = None
     ) -> Coroutine[Any, Any, T]: ...
 
-    def transaction(
+    def transaction[T](
         self,
         function: Callable[[Transaction], Awaitable[T]] | None = None,
         *,
@@ -165,7 +163,7 @@ def _require_function(callback: object) -> None:
         raise TypeError("An observer takes the query, then the callback, and then the query's arguments")
 
 
-async def _run_in(scope: TransactionScope, function: Callable[[Transaction], Awaitable[T]]) -> T:
+async def _run_in[T](scope: TransactionScope, function: Callable[[Transaction], Awaitable[T]]) -> T:
     async with scope as transaction:
         value = await function(transaction)
         if value is TransactionCompletionAction.ROLLBACK:

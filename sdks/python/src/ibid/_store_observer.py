@@ -1,9 +1,7 @@
 """Live queries."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, Callable, Generator
-from typing import Any
+from typing import Any, Self
 
 import cbor2
 
@@ -103,21 +101,21 @@ class QueryStream:
         for observer in self._observers.copy():
             observer.cancel()
 
-    def __iter__(self) -> Generator[QueryResult, None, None]:
+    def __iter__(self) -> Generator[QueryResult]:
         yield from self._observe()
 
-    async def __aiter__(self) -> AsyncGenerator[QueryResult, None]:
+    async def __aiter__(self) -> AsyncGenerator[QueryResult]:
         with self._observe() as observer:
             async for result in observer:
                 yield result
 
-    def __enter__(self) -> QueryStream:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:
         self.cancel()
 
-    async def __aenter__(self) -> QueryStream:
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(self, *_: object) -> None:

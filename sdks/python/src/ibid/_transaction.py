@@ -1,7 +1,5 @@
 """Transactions, and the failures in them that no code has observed."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import contextvars
@@ -9,8 +7,8 @@ import dataclasses
 import enum
 import math
 import re
-from collections.abc import Callable, Iterator
-from typing import Any, TypeVar
+from collections.abc import Callable, Generator, Iterator
+from typing import Any
 
 from ._callbacks import running_loop
 from ._errors import DittoError, ErrorCode
@@ -18,8 +16,6 @@ from ._pending import Pending
 from ._queue import Arguments, Queue, encode
 from ._result import Commit, QueryResult, result_of
 from ._statement import encode_arguments
-
-T = TypeVar("T")
 
 # The read-write transactions whose blocks the running code is in, or was in when its task was created.
 _writers: contextvars.ContextVar[tuple[Transaction, ...]] = contextvars.ContextVar("ibid_writers", default=())
@@ -77,7 +73,7 @@ def guard_against_deadlock(queue: Queue, query: str, statement: Pending[Any]) ->
         statement._reject_deadlock = reject
 
 
-def result_beside_writer(call: Pending[T]) -> T:
+def result_beside_writer[T](call: Pending[T]) -> T:
     """Blocks for a call that `would_stall_writer`, and adds the remedy to its rejection."""
     try:
         return call.result()
@@ -222,7 +218,7 @@ class TransactionScope:
         _loops.pop(self, None)
 
     @contextlib.contextmanager
-    def _aborting_on_failure(self, begin: Pending[Transaction]) -> Iterator[None]:
+    def _aborting_on_failure(self, begin: Pending[Transaction]) -> Generator[None]:
         """Rolls back after an error, a cancellation or Ctrl-C, also if the transaction gets its lock only later."""
 
         def abort() -> None:

@@ -82,11 +82,11 @@ class DittoTransportConfig:
     listen: ListenConfig = field(default_factory=ListenConfig)
     global_: GlobalConfig = field(default_factory=GlobalConfig)
 
-    def enable_all_peer_to_peer(self) -> "DittoTransportConfig":
+    def enable_all_peer_to_peer(self) -> DittoTransportConfig:
         """Turns on all transports that find peers by themselves, and returns this object."""
         return self.set_all_peer_to_peer_enabled(True)
 
-    def set_all_peer_to_peer_enabled(self, enabled: bool) -> "DittoTransportConfig":
+    def set_all_peer_to_peer_enabled(self, enabled: bool) -> DittoTransportConfig:
         """Turns all transports that find peers by themselves on or off, and returns this object."""
         nearby = self.peer_to_peer
         nearby.bluetooth_le.enabled = nearby.lan.enabled = nearby.awdl.enabled = nearby.wifi_aware.enabled = enabled

@@ -13,15 +13,13 @@ import uuid
 from collections import UserString
 from collections.abc import Callable, Iterator, Mapping, Sequence, Set, ValuesView
 from decimal import Decimal
-from typing import Any, TypeVar
+from typing import Any
 
 import cbor2
 
 from . import _pydantic
 from ._errors import DittoError, ErrorCode
 from ._pending import Pending
-
-T = TypeVar("T")
 
 _MAX_DEPTH = 256
 _MAX_CONVERSIONS = 16
@@ -39,7 +37,7 @@ _AS_TEXT = (
 _converters: dict[type, Callable[[Any], object]] = {}
 
 
-def register_converter(kind: type[T], convert: Callable[[T], object]) -> None:
+def register_converter[T](kind: type[T], convert: Callable[[T], object]) -> None:
     """Stores each instance of a class or of its subclasses as the value that `convert` returns for it."""
     if kind in _PLAIN:
         raise DittoError(ErrorCode.VALIDATION_INVALID, f"A {kind.__name__} cannot have a converter; use a subclass")
@@ -188,7 +186,7 @@ class Encoder:
             self.warnings.append(f"The time in {self._location(with_indexes=False)} is truncated to milliseconds")
         if value.utcoffset() is None:
             return value.isoformat(timespec="milliseconds")
-        return value.astimezone(datetime.timezone.utc).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+        return value.astimezone(datetime.UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
     def _location(self, *, with_indexes: bool) -> str:
         steps = (f".{step}" if isinstance(step, str) else f"[{step if with_indexes else ''}]" for step in self._path)
