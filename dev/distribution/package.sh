@@ -12,7 +12,7 @@ explain_package() {
 Usage: ./ibid package [--out DIR] [--all | --maven | --npm | --react-native | --native | --sdk NAME] [--target PLATFORM]... [--linked]
 Build files of a release, and print their paths. By default these are ibid-VERSION.tar.gz
 and ibid-VERSION.zip, which hold the command line, the server, the manual and the examples.
-With Python 3.11 or newer, they hold the manual also as a site.
+With Python 3.15 or newer, they hold the manual also as a site.
   --out DIR    The folder for the files, created when absent. Default: the current folder.
   --all        Build every file of a release, its SBOM and SHA256SUMS. Needs all that the others need,
                and Python. The site in its archives has the API references.

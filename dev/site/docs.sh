@@ -6,7 +6,7 @@
 explain_docs() {
   cat <<'END'
 Usage: ./ibid docs [--port PORT | --out DIR] [--api] [--strict] [--site-url URL] [--sources-url URL]
-Build the manual as a site with search, and serve it to this machine. Needs Python 3.11 or newer.
+Build the manual as a site with search, and serve it to this machine. Needs Python 3.15 or newer.
 The first run downloads the generator from PyPI. Run it again after you have changed a page.
   --port PORT        The port on 127.0.0.1, or 0 for any free one. Default: 4000.
   --out DIR          Write the site into a new or empty folder instead. It works without a server.
@@ -22,14 +22,14 @@ END
 # Prints the name of a Python that can install and run the generator, or fails.
 find_site_python() {
   local candidate
-  for candidate in python3 python3.{15..11}; do
-    "$candidate" -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null && echo "$candidate" && return
+  for candidate in python3 python3.15; do
+    "$candidate" -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null && echo "$candidate" && return
   done
   return 1
 }
 
 missing_for_site() {
-  find_site_python >/dev/null || echo "Python 3.11 or newer with venv on the PATH. Get it from https://python.org, or as Debian's python3-venv"
+  find_site_python >/dev/null || echo "Python 3.15 or newer with venv on the PATH. Get it from https://python.org, or as Debian's python3-venv"
 }
 
 # Makes $1 a virtual environment with the pinned packages. Its copy of their list is written last, so an interrupted run starts again.

@@ -1,11 +1,12 @@
 """Colours blocks of code."""
 
 from functools import cache
+from typing import cast
 
 from pygments import highlight
 from pygments.formatters import HtmlFormatter
 from pygments.lexer import Lexer, RegexLexer
-from pygments.lexers import get_lexer_by_name
+from pygments.lexers import get_lexer_by_alias
 from pygments.lexers.shell import BashSessionLexer
 from pygments.lexers.special import TextLexer
 from pygments.token import Comment, Generic, Keyword, Name, Number, String, Text
@@ -38,7 +39,7 @@ def lexer_for(language: str) -> Lexer:
     if language in ("dql", "sql"):  # DQL that no test runs is fenced as SQL
         return DqlLexer()
     try:
-        return get_lexer_by_name(ALIASES.get(language, language))
+        return cast("Lexer", get_lexer_by_alias(ALIASES.get(language, language)))  # the stubs lack its type
     except ClassNotFound:
         return TextLexer()
 

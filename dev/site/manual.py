@@ -7,7 +7,6 @@ import shutil
 import tomllib
 from collections.abc import Collection
 from pathlib import Path
-from typing import TypeAlias
 from urllib.parse import quote, unquote, urlsplit
 
 from markdown_it.tree import SyntaxTreeNode
@@ -15,7 +14,7 @@ from markdown_it.tree import SyntaxTreeNode
 from rendering import nodes, parse, plain_text, render
 from search import Entry, anchor_definitions
 
-Menu: TypeAlias = "list[dict[str, str | Menu]]"
+type Menu = list[dict[str, str | Menu]]
 
 PICTURES = {".gif", ".jpg", ".png", ".svg", ".webp"}
 SEARCH_TERMS = "dev/site/search-terms.toml"

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
         name = "docs",
         description = {
             "Print the address of the manual, a site with search that needs no network.",
-            "A clone builds the site, for which it needs Python 3.11 or newer, and serves it to this machine."
+            "A clone builds the site, for which it needs Python 3.15 or newer, and serves it to this machine."
         },
         footerHeading = "%nExample:%n",
         footer = "  ./ibid docs")

@@ -266,19 +266,19 @@ class LauncherTest {
         Files.writeString(
                 launcher.resolveSibling("dev/site/docs.sh"),
                 Files.readString(launcher().resolveSibling("dev/site/docs.sh")));
-        for (String version : List.of("3", "3.11", "3.12", "3.13", "3.14", "3.15")) {
+        for (String version : List.of("3", "3.15")) {
             writeScript(jdk.resolve("bin/python" + version), "exit 1");
         }
 
         assertThat(run(environment, launcher, "docs", "--help").out()).startsWith("Usage: ./ibid docs");
         assertThat(run(environment, launcher, "docs").err())
-                .startsWith("error: the site needs Python 3.11")
+                .startsWith("error: the site needs Python 3.15")
                 .contains("docs/README.md");
         assertThat(run(environment, launcher, "package", "--all").err())
-                .startsWith("error: package --all needs Python 3.11");
+                .startsWith("error: package --all needs Python 3.15");
         Ended archives = run(environment, launcher, "package");
         assertThat(archives.code()).isZero();
-        assertThat(archives.err()).contains("only as Markdown, because the site needs Python 3.11");
+        assertThat(archives.err()).contains("only as Markdown, because the site needs Python 3.15");
         assertThat(folder.resolve("ibid-1.2.zip")).exists();
     }
 
