@@ -206,6 +206,10 @@ func (s storedValue) intoSpecial(target reflect.Value, reading form) (isDone boo
 		target.SetBytes(text)
 	case reading == formCBOR:
 		err = pointer.(cbor.Unmarshaler).UnmarshalCBOR(bytes.Clone(s))
+	case reading == formJSONStream:
+		if text, err = s.json(); err == nil {
+			err = json.Unmarshal(text, pointer)
+		}
 	case reading == formJSON:
 		if text, err = s.json(); err == nil {
 			err = pointer.(json.Unmarshaler).UnmarshalJSON(text)

@@ -5,6 +5,8 @@ import (
 	"encoding"
 	"encoding/binary"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"math"
@@ -113,14 +115,29 @@ func (e *valueEncoder) value(value reflect.Value, depth int) error {
 		return e.json(value.Bytes(), depth)
 	case formCBOR:
 		return e.cborMarshaler(pointerTo(value).(cbor.Marshaler), depth)
+	case formJSONStream:
+		text, err := jsonv2.Marshal(pointerTo(value), json.DefaultOptionsV1(), jsontext.AllowInvalidUTF8(false))
+		if err != nil {
+			return fmt.Errorf("MarshalJSONTo of %v has failed: %w", value.Type(), err)
+		}
+		return e.json(text, depth)
 	case formJSON:
 		return e.jsonMarshaler(value, info, depth)
 	}
-	text, err := pointerTo(value).(encoding.TextMarshaler).MarshalText()
+	text, err := textOf(value)
 	if err != nil {
 		return fmt.Errorf("MarshalText of %v has failed: %w", value.Type(), err)
 	}
 	return e.text(string(text))
+}
+
+// textOf prefers MarshalText, because a type that overrides it may still inherit AppendText.
+func textOf(value reflect.Value) ([]byte, error) {
+	pointer := pointerTo(value)
+	if marshaler, ok := pointer.(encoding.TextMarshaler); ok {
+		return marshaler.MarshalText()
+	}
+	return pointer.(encoding.TextAppender).AppendText(nil)
 }
 
 func (e *valueEncoder) plain(value reflect.Value, info *typeInfo, depth int) error {
@@ -198,9 +215,10 @@ func nameOfKey(key reflect.Value) (string, error) {
 	if key = reflect.Indirect(key); !key.IsValid() {
 		return "", errors.New("a key of the map is nil")
 	}
-	switch {
-	case reflect.PointerTo(key.Type()).Implements(reflect.TypeFor[encoding.TextMarshaler]()):
-		text, err := pointerTo(key).(encoding.TextMarshaler).MarshalText()
+	switch pointer := reflect.PointerTo(key.Type()); {
+	case pointer.Implements(reflect.TypeFor[encoding.TextMarshaler]()),
+		pointer.Implements(reflect.TypeFor[encoding.TextAppender]()):
+		text, err := textOf(key)
 		return string(text), err
 	case key.Kind() == reflect.String:
 		return key.String(), nil

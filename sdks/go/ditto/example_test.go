@@ -90,8 +90,7 @@ func ExampleDittoError() {
 	defer remove()
 
 	_, err := db.Store().Execute("SELEKT")
-	var failure *DittoError
-	if errors.As(err, &failure) {
+	if failure, ok := errors.AsType[*DittoError](err); ok {
 		fmt.Println(failure.Code, errors.Is(err, ErrQueryInvalid))
 	}
 	// Output: query/invalid true

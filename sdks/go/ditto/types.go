@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"math/big"
 	"reflect"
 	"slices"
@@ -24,6 +25,7 @@ const (
 	formNumber
 	formRawJSON
 	formCBOR
+	formJSONStream // by MarshalJSONTo or UnmarshalJSONFrom
 	formJSON
 	formText
 )
@@ -56,8 +58,11 @@ func infoOf(t reflect.Type) *typeInfo {
 		return known.(*typeInfo)
 	}
 	info := &typeInfo{
-		writing: formOf[cbor.Marshaler, json.Marshaler, encoding.TextMarshaler](t),
-		reading: formOf[cbor.Unmarshaler, json.Unmarshaler, encoding.TextUnmarshaler](t),
+		writing: formOf[cbor.Marshaler, jsonv2.MarshalerTo, json.Marshaler, encoding.TextMarshaler](t),
+		reading: formOf[cbor.Unmarshaler, jsonv2.UnmarshalerFrom, json.Unmarshaler, encoding.TextUnmarshaler](t),
+	}
+	if info.writing == formPlain && reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.TextAppender]()) {
+		info.writing = formText
 	}
 	if t.Kind() == reflect.Struct {
 		info.describeStruct(t)
@@ -67,7 +72,7 @@ func infoOf(t reflect.Type) *typeInfo {
 }
 
 // formOf counts the methods of the pointer too, so that a value is encoded alike wherever it stands.
-func formOf[CBOR, JSON, Text any](t reflect.Type) form {
+func formOf[CBOR, JSONStream, JSON, Text any](t reflect.Type) form {
 	// These two types of jsoniter have no methods, and only that library knows them.
 	isJsoniter := t.PkgPath() == "github.com/json-iterator/go"
 	switch pointer := reflect.PointerTo(t); {
@@ -81,6 +86,8 @@ func formOf[CBOR, JSON, Text any](t reflect.Type) form {
 		return formRawJSON
 	case pointer.Implements(reflect.TypeFor[CBOR]()):
 		return formCBOR
+	case pointer.Implements(reflect.TypeFor[JSONStream]()):
+		return formJSONStream
 	case pointer.Implements(reflect.TypeFor[JSON]()):
 		return formJSON
 	case pointer.Implements(reflect.TypeFor[Text]()):
@@ -116,15 +123,15 @@ func (f structField) dominates(other structField) bool {
 // candidateFields returns the fields of the last of these nested structs, with those of its embedded structs.
 func candidateFields(index []int, nesting []reflect.Type) (found []structField) {
 	t := nesting[len(nesting)-1]
-	for i := range t.NumField() {
-		field := t.Field(i)
+	for field := range t.Fields() {
 		tag, target := tagOf(field), withoutPointer(field.Type)
 		isEmbedded := field.Anonymous && target.Kind() == reflect.Struct
 		if tag == "-" || !field.IsExported() && !isEmbedded {
 			continue
 		}
 		words := strings.Split(tag, ",")
-		name, options, fieldIndex := words[0], words[1:], append(slices.Clip(index), i)
+		name, options, fieldIndex := words[0], words[1:], slices.Concat(index, field.Index)
+		isEmbedded = isEmbedded || slices.Contains(options, "embed") && target.Kind() == reflect.Struct
 		if !isEmbedded || name != "" {
 			found = append(found, structField{
 				name:      cmp.Or(name, field.Name),
@@ -165,8 +172,8 @@ func hidesContent(t reflect.Type, depth int) (hides bool) {
 	if isLock := t.PkgPath() == "sync" && t.Name() != "Map"; isLock || depth > maxEmbedding {
 		return false
 	}
-	for i := range t.NumField() {
-		switch field := t.Field(i); {
+	for field := range t.Fields() {
+		switch {
 		case tagOf(field) == "-":
 			return false
 		case field.Anonymous && withoutPointer(field.Type).Kind() == reflect.Struct:

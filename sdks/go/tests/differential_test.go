@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"database/sql"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"maps"
@@ -17,6 +19,7 @@ import (
 	"sync"
 	"testing"
 	"time"
+	"uuid"
 
 	"github.com/fxamacker/cbor/v2"
 
@@ -153,6 +156,34 @@ func (m *money) UnmarshalJSON(text []byte) error {
 	return err
 }
 
+// label has only the streaming methods of encoding/json/v2.
+type label struct{ text string }
+
+func (l label) MarshalJSONTo(out *jsontext.Encoder) error {
+	return out.WriteToken(jsontext.String(l.text))
+}
+
+func (l *label) UnmarshalJSONFrom(in *jsontext.Decoder) error {
+	return jsonv2.UnmarshalDecode(in, &l.text)
+}
+
+// stars has AppendText, and no MarshalText.
+type stars int
+
+func (s stars) AppendText(text []byte) ([]byte, error) {
+	return append(text, strings.Repeat("*", int(s))...), nil
+}
+
+func (s *stars) UnmarshalText(text []byte) error {
+	*s = stars(len(text))
+	return nil
+}
+
+type kennel struct {
+	Size legs `json:",embed"`
+	Pet  *Pet `json:",embed"`
+}
+
 type stamp struct{ time.Time }
 
 type optionalStamp struct{ *time.Time }
@@ -222,7 +253,6 @@ type node struct {
 
 // compareTypes has the types on which all JSON libraries agree.
 func compareTypes(t *testing.T, db *ditto.Ditto, library jsonLibrary) {
-	seven := 7
 	agrees(t, db, library, "é<\x00😀")
 	agrees(t, db, library, true)
 	agrees(t, db, library, int8(-128))
@@ -260,25 +290,31 @@ func compareTypes(t *testing.T, db *ditto.Ditto, library jsonLibrary) {
 		ID    int64 `json:"id,string"`
 		Count *int  `json:"count,omitempty"`
 		Gone  *int  `json:"gone,omitempty"`
-	}{ID: math.MaxInt64, Count: &seven})
+	}{ID: math.MaxInt64, Count: new(7)})
 }
 
 var noon = time.Date(2026, 3, 15, 12, 30, 45, 0, time.FixedZone("", 2*60*60))
 
 func TestValuesAreThoseOfEncodingJSON(t *testing.T) {
-	db, seven, minus := open(t), 7, negative(-1)
+	db := open(t)
 	compareTypes(t, db, standard)
 	agrees(t, db, standard, &dog{Animal: Animal{"rex", "a", "b", "c"}, Pet: &Pet{"d", "e", "f"}, legs: legs{4}, Deep: "g"})
 	agrees(t, db, standard, &dog{})
-	agrees(t, db, standard, options{Skipped: 1, hidden: 2, List: []int{}, Negative: -1, Indirect: &minus})
+	agrees(t, db, standard, options{Skipped: 1, hidden: 2, List: []int{}, Negative: -1, Indirect: new(negative(-1))})
 	agrees(t, db, standard, options{
-		1, 2, 3, 4, "a", true, []int{1}, map[string]int{"a": 1}, &seven, 0, struct{ N int }{1}, []int{}, struct{ N int }{1},
-		0, new(negative), time.Time{}, new(string), map[string][]*int{"a": {nil, &seven}},
+		1, 2, 3, 4, "a", true, []int{1}, map[string]int{"a": 1}, new(7), 0, struct{ N int }{1}, []int{}, struct{ N int }{1},
+		0, new(negative), time.Time{}, new(string), map[string][]*int{"a": {nil, new(7)}},
 	})
-	agrees(t, db, standard, quoted{math.MinInt64, math.MaxUint64, 0.1, true, `a"<`, &seven, nil, "1.5"})
+	agrees(t, db, standard, quoted{math.MinInt64, math.MaxUint64, 0.1, true, `a"<`, new(7), nil, "1.5"})
 	agrees(t, db, standard, map[time.Time]int{noon: 1})
 	agrees(t, db, standard, json.RawMessage(nil))
 	agrees(t, db, standard, json.Number(""))
+	agrees(t, db, standard, map[any]any{"a": 1, 2: "b"})
+	agrees(t, db, standard, label{"new"})
+	agrees(t, db, standard, map[stars]stars{2: 3})
+	agrees(t, db, standard, kennel{legs{4}, &Pet{Owner: "ann"}})
+	agrees(t, db, standard, kennel{})
+	agrees(t, db, standard, uuid.Max())
 }
 
 func TestTheDeliberateDifferencesFromEncodingJSON(t *testing.T) {
@@ -292,12 +328,14 @@ func TestTheDeliberateDifferencesFromEncodingJSON(t *testing.T) {
 	differs(t, s, "an array of bytes is bytes", [2]byte{0, 255}, `"AP8="`)
 	differs(t, s, "a float32 keeps its exact value", float32(0.1), "0.10000000149011612")
 	differs(t, s, "the methods of the pointer count without an address too", money{250}, `{"cents":250}`)
-	differs(t, s, "a key may be in an interface", map[any]any{"a": 1, 2: "b"}, `{"a":1,"2":"b"}`)
 	differs(t, s, "the tag cbor comes first", struct {
 		N int `json:"j" cbor:"c"`
 	}{1}, `{"c":1}`)
 	differs(t, s, "the option toarray counts", ditto.DiffMove{From: 1, To: 2}, "[1,2]")
 	differs(t, s, "a cbor.Marshaler comes first", cbor.RawMessage{0x81, 0x01}, "[1]")
+	differs(t, s, "the option embed leaves a map nested", struct {
+		Rest map[string]int `json:",embed"`
+	}{map[string]int{"a": 1}}, `{"Rest":{"a":1}}`)
 	stores(t, s, optionalStamp{&noon}, instant)
 	stores(t, s, optionalStamp{}, "null")
 }
@@ -328,6 +366,7 @@ func TestAValueThatWouldChangeIsRefusedWithItsPath(t *testing.T) {
 		": the string is not valid UTF-8":     "\xff",
 		": the time is not in the years":      time.UnixMilli(1773570645000 * 1000),
 		": MarshalJSON of tests.failing":      failing{},
+		": MarshalJSONTo of tests.label":      label{"\xff"},
 		": a document cannot hold a cbor.Tag": cbor.Tag{Number: 100, Content: 1},
 	} {
 		_, err := insert(store, ditto.Document{"parts": []any{0, value}})

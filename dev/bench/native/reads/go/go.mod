@@ -3,7 +3,7 @@ module reads
 go 1.27
 
 require (
-	github.com/mattn/go-sqlite3 v1.14.55
+	github.com/mattn/go-sqlite3 v1.14.58
 	ibid v0.0.0
 )
 
