@@ -181,7 +181,7 @@ impl Ditto {
     /// The name that other peers see.
     pub fn device_name(&self) -> String {
         let device = self.parts.client.call(c"device.get", NONE).and_then(|reply| reply.decode::<Device>());
-        logged("Reading the device name", device).map(|device| device.name).unwrap_or_default()
+        logged("Reading the device name", device).map_or_default(|device| device.name)
     }
 
     /// Sets the name that other peers see from the next start of sync.

@@ -5,6 +5,7 @@
 //! Rust, so no panic can unwind into C.
 #![allow(unsafe_code)]
 
+use std::error::Error as _;
 use std::ffi::{CStr, c_char, c_void};
 use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
@@ -46,7 +47,9 @@ impl Library {
             return Ok(library);
         }
         let file = find_library();
-        let library = Self::load(&file).map_err(|cause| {
+        let library = Self::load(&file).map_err(|error| {
+            // Only the source has the loader's own message.
+            let cause = error.source().unwrap_or(&error);
             DittoError::new(
                 "sdk/unsupported",
                 format!(
@@ -67,15 +70,15 @@ impl Library {
             let library = Box::leak(Box::new(libloading::Library::new(file)?));
             Ok(Self {
                 file: file.to_owned(),
-                set_heap_limit: *library.get(b"ibid_set_heap_limit")?,
-                queue_open: *library.get(b"ibid_queue_open")?,
-                queue_close: *library.get(b"ibid_queue_close")?,
-                call: *library.get(b"ibid_call")?,
-                send: *library.get(b"ibid_send")?,
-                watch: *library.get(b"ibid_watch")?,
-                cancel: *library.get(b"ibid_cancel")?,
-                next: *library.get(b"ibid_next")?,
-                free: *library.get(b"ibid_free")?,
+                set_heap_limit: *library.get(c"ibid_set_heap_limit")?,
+                queue_open: *library.get(c"ibid_queue_open")?,
+                queue_close: *library.get(c"ibid_queue_close")?,
+                call: *library.get(c"ibid_call")?,
+                send: *library.get(c"ibid_send")?,
+                watch: *library.get(c"ibid_watch")?,
+                cancel: *library.get(c"ibid_cancel")?,
+                next: *library.get(c"ibid_next")?,
+                free: *library.get(c"ibid_free")?,
             })
         }
     }
@@ -109,10 +112,17 @@ fn find_library() -> PathBuf {
     let name = libloading::library_filename("ibid");
     let program = env::current_exe().ok();
     let folder = program.as_deref().and_then(Path::parent);
-    // Cargo puts tests and examples one level below the programs.
-    let above = folder.filter(|folder| folder.ends_with("deps") || folder.ends_with("examples")).and_then(Path::parent);
+    let above = folder.and_then(folder_of_programs);
     let mut files = folder.into_iter().chain(above).map(|folder| folder.join(&name)).chain(library_of_build());
     files.find(|file| file.is_file()).unwrap_or_else(|| name.clone().into())
+}
+
+/// Cargo puts examples into `examples`, and tests into `build/PACKAGE/HASH/out`, both within the folder of the programs.
+fn folder_of_programs(folder: &Path) -> Option<&Path> {
+    if folder.ends_with("examples") {
+        return folder.parent();
+    }
+    folder.ancestors().nth(3).filter(|build| build.ends_with("build") && folder.ends_with("out"))?.parent()
 }
 
 fn chosen_library() -> Option<PathBuf> {

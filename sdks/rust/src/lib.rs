@@ -53,6 +53,10 @@ mod timestamp;
 pub mod transport;
 mod value;
 
+// The crate depends on it only to enable its feature `v4` for apps.
+#[cfg(feature = "uuid")]
+use uuid as _;
+
 pub use auth as identity;
 pub use config::{DittoConfig, DittoConfigConnect};
 pub use ditto::Ditto;

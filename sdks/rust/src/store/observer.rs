@@ -140,8 +140,8 @@ impl LiveResult {
         pool.extend(split_rows(patch.rows)?);
         let mut pool: Vec<_> = pool.into_iter().map(Some).collect();
         let mut rows = Vec::with_capacity(pool.len());
-        for run in patch.runs.chunks_exact(2) {
-            rows.extend(pool[run[0]..][..run[1]].iter_mut().filter_map(Option::take));
+        for &[start, length] in patch.runs.as_chunks().0 {
+            rows.extend(pool[start..][..length].iter_mut().filter_map(Option::take));
         }
         self.rows = Arc::new(rows);
         Ok(Some((QueryResult::of_rows(self.rows.clone()), patch.diff.unwrap_or_default())))

@@ -17,7 +17,7 @@ use ibid::dql::{IntoQuery, QueryResult};
 use ibid::prelude::*;
 
 /// The deadline of everything that must happen.
-const LIMIT: Duration = Duration::from_secs(120);
+const LIMIT: Duration = Duration::from_mins(2);
 
 struct Fixture {
     ditto: Ditto,

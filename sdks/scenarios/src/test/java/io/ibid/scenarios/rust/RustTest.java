@@ -91,6 +91,11 @@ final class RustTest extends ScenarioSuite {
                     let row = ibid::block_on(ditto.store().execute("SELECT 6 * 7 AS n")).unwrap().get_item(0).unwrap();
                     println!("{}", row.json_string());
                 }
+
+                #[test]
+                fn runs() {
+                    main();
+                }
                 """);
         String answer = "{\"n\":42}";
         String warning = "To ship it, copy that file";
@@ -116,6 +121,9 @@ final class RustTest extends ScenarioSuite {
                 .output();
         Files.move(unpackedCrate(folder), project.resolve("ibid-" + VERSION));
         assertThat(inProject(project, "cargo run --release").output()).contains(answer);
+        assertThat(inProject(project, "cargo test --release -- --no-capture").output())
+                .contains(answer)
+                .doesNotContain(warning);
         assertThat(inProject(project, "cp target/release/notes alone && ./alone")
                         .output())
                 .contains(answer, warning);
@@ -250,7 +258,7 @@ final class RustTest extends ScenarioSuite {
                 """.formatted(number, snippet);
     }
 
-    /** The crate's lock file and the lack of its features spare the build most dependencies. */
+    /** The crate's lock file pins the dependencies, and the lack of its features spares the build some of them. */
     private void addCrate(Path project, Path crate) throws Exception {
         Files.copy(rust.sources().resolve("Cargo.lock"), project.resolve("Cargo.lock"));
         Command.of(Programs.require("cargo"), "add", "--no-default-features", "--path", crate)
