@@ -26,7 +26,6 @@ await build({
   alias: { 'ibid-wasm-runtime': join(compiled, 'runtime.js') },
 });
 const { open, encode, decode } = await import(pathToFileURL(outfile));
-process.getBuiltinModule('node:v8').setFlagsFromString('--experimental-wasm-exnref');
 
 // An engine expects to end with its worker, so its ports would keep this process alive.
 after(() => setTimeout(() => process.exit(), 100).unref());

@@ -43,8 +43,22 @@ test('an old Node is named', () => {
   const script = `Object.defineProperty(process.versions, 'node', { value: '20.9.0' });
     delete process.getBuiltinModule;
     require('@ibid/sdk').Ditto.open().catch((error) => console.log(error.message))`;
-  assert.match(run(process.execPath, '-e', script), /needs Node 22.12 or newer, and this is 20.9.0/);
+  assert.match(run(process.execPath, '-e', script), /needs Node 26 or newer, and this is 20.9.0/);
 });
+
+test('Node 25 is refused', () => {
+  const script = `Object.defineProperty(process.versions, 'node', { value: '25.9.0' });
+    require('@ibid/sdk').Ditto.open().catch((error) => console.log(error.message))`;
+  assert.match(run(process.execPath, '-e', script), /needs Node 26 or newer, and this is 25.9.0/);
+});
+
+for (const runtime of ['bun', 'deno']) {
+  test(`${runtime} may report an older Node`, () => {
+    const script = `Object.defineProperties(process.versions, { node: { value: '24.3.0' }, ${runtime}: { value: '1.0.0' } });
+      console.log(require('@ibid/sdk').Ditto.isEnvironmentSupported())`;
+    assert.match(run(process.execPath, '-e', script), /true/);
+  });
+}
 
 test('a Node without WebAssembly is told so', () => {
   const script = "require('@ibid/sdk').Ditto.open().catch((error) => console.log(error.code, error.message))";

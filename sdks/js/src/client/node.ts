@@ -12,6 +12,12 @@ function packaged(name: string): string {
   return process.getBuiltinModule('node:path').join(fileURLToPath(import.meta.url), '..', name);
 }
 
+/** The version of Node that Bun and Deno report says little about their features. */
+function isRecent(): boolean {
+  const { node, bun, deno } = process.versions;
+  return bun || deno ? 'getBuiltinModule' in process : Number.parseInt(node, 10) >= 26;
+}
+
 const startThread: Platform['startWorker'] = (start, receive) =>
   joinThread(packaged('ibid-node-worker.js'), start, receive);
 
@@ -24,19 +30,14 @@ export const node: Platform = {
   },
 
   obstacle() {
-    const isRecent = Number.parseInt(process.versions.node, 10) >= 22 && 'getBuiltinModule' in process;
-    if (!isRecent) {
-      return `@ibid/sdk needs Node 22.12 or newer, and this is ${process.versions.node}`;
+    if (!isRecent()) {
+      return `@ibid/sdk needs Node 26 or newer, and this is ${process.versions.node}`;
     }
     const installation = nativeInstallation();
     if (installation.name === 'unusable') {
       return installation.reason;
     }
     // The native library needs the Wasm too, for the folders that the Wasm has written.
-    if (!hasWasmFeatures()) {
-      // Many releases of Node 22 to 24 have exnref behind this flag. It holds for all threads, and only lets further modules compile.
-      process.getBuiltinModule('node:v8').setFlagsFromString('--experimental-wasm-exnref');
-    }
     return hasWasmFeatures()
       ? undefined
       : `${WASM_REQUIREMENT}, which this process lacks. Start Node without flags that turn WebAssembly off, such as --jitless`;

@@ -13,12 +13,6 @@ export function openNetwork(connect: DittoConfigConnect): Network {
 
 /** Node keeps its CAs for each thread, and this thread runs one database. */
 function trustOnly(file: string): void {
-  if (typeof tls.setDefaultCACertificates !== 'function') {
-    throw new DittoError(
-      'unsupported',
-      'serverCaFile needs Node 22.19 or 24.5. With an earlier one, set NODE_EXTRA_CA_CERTS',
-    );
-  }
   try {
     tls.setDefaultCACertificates([readFileSync(file, 'utf8')]);
   } catch (thrown) {

@@ -21,7 +21,7 @@ export class Socket {
     socket.binaryType = 'arraybuffer';
     this.#socket = socket;
     return new Promise((resolve) => {
-      // Node 22 has no close event for a failed dial.
+      // Chromium has no close event for a dial that a Content-Security-Policy forbids.
       socket.onerror = socket.onclose = () => resolve(false);
       socket.onopen = () => {
         this.#listenTo(socket);

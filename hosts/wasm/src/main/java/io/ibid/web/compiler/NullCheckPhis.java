@@ -13,8 +13,8 @@ import org.teavm.model.util.InstructionVariableMapper;
 
 /**
  * Removes the phis that only merge a value with its own null-checked copies. TeaVM leaves one in every loop for each
- * reference that the loop uses. The optimizer of Node 22 can cycle for ever on their types, and the process then never
- * exits.
+ * reference that the loop uses. The optimizer of V8 12.4 can cycle for ever on their types, and the process then never
+ * exits. The oldest supported browsers are not known to have a fix.
  */
 final class NullCheckPhis {
     /** Leads from a checked copy, or from a removed phi, towards the original value. */

@@ -19,7 +19,7 @@
  *   <li>Other collections: removals disorder {@code ArrayDeque} and {@code PriorityQueue}, and throw on an empty map.
  *   <li>Streams: an iterator over a {@code BitSet} never advances, {@code iterate} runs one step ahead, and
  *       {@code joining} drops leading empty strings.
- *   <li>Node 22: its optimizer never finishes some loops with TeaVM's null checks, so the process cannot exit.
+ *   <li>V8 12.4: its optimizer never finishes some loops with TeaVM's null checks, so the process cannot exit.
  * </ul>
  */
 @NullMarked

@@ -42,7 +42,7 @@ class WasmCompilerTest {
                 .containsExactly("ibid.shaded.re2j.");
     }
 
-    /** Without {@link NullCheckPhis}, Node 22 runs into the time limit of the test. */
+    /** An optimizer that cycles, as {@link NullCheckPhis} describes, runs into the time limit of the test. */
     @Test
     @Tag("long")
     void node_can_optimize_every_function_of_the_engine() throws Exception {
