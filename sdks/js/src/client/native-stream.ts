@@ -75,7 +75,7 @@ export class NativeStream {
   }
 
   #receive(chunk: Uint8Array): void {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const part = this.#answer?.body ?? this.#header;
       const count = Math.min(part.length - this.#received, chunk.length - at);
       part.set(chunk.subarray(at, at + count), this.#received);

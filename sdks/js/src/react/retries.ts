@@ -27,7 +27,7 @@ class Attempt {
 
   async #end(load: Promise<void>): Promise<void> {
     await load;
-    for (let seen = -1; this.volatility.hasSuspects && seen !== this.calls.size; ) {
+    for (let seen = -1; this.volatility.hasSuspects && seen !== this.calls.size;) {
       seen = this.calls.size;
       await new Promise((resolve) => setTimeout(resolve, QUIET_MS));
     }

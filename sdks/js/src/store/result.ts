@@ -152,7 +152,7 @@ export class ResultReader<T> {
       this.#items = [];
     }
     const view = new DataView(rows.buffer, rows.byteOffset, rows.length);
-    for (let end = 0; end < rows.length; ) {
+    for (let end = 0; end < rows.length;) {
       const start = end + 4;
       end = start + view.getUint32(end);
       const item = new QueryResultItem<T>(rows, start, end);

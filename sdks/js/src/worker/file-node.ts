@@ -33,7 +33,7 @@ export class NodeFile implements Handle {
       const before = this.getSize();
       if (length < before) fs.ftruncateSync(this.#file, length);
       try {
-        for (let at = before; at < length; ) {
+        for (let at = before; at < length;) {
           at += fs.writeSync(this.#file, ZEROS, 0, Math.min(ZEROS.length, length - at), at);
         }
       } catch (error) {

@@ -128,7 +128,7 @@ export class HostFiles {
   }
 
   #transfer(direction: 'read' | 'write', file: number, position: number, bytes: Uint8Array): Uint8Array {
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       const count = this.#handle(file)[direction](bytes.subarray(done), { at: position + done });
       if (count <= 0 || count > bytes.length - done) {
         throw new Error(`cannot ${direction} the file ${FILE_NAMES[file]} at offset ${position + done}`);

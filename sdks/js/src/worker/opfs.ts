@@ -91,7 +91,7 @@ export function allocating(file: Handle): Handle {
     const before = file.getSize();
     file.truncate(length);
     try {
-      for (let at = before; at < length; ) {
+      for (let at = before; at < length;) {
         const zeros = ZEROS.subarray(0, length - at);
         const count = write(zeros, { at });
         if (count <= 0 || count > zeros.length) throw new DOMException('the file cannot grow', 'QuotaExceededError');

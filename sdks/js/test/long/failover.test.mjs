@@ -217,7 +217,7 @@ test('faults of tabs in Chromium', { skip: !browsers.includes('chromium') }, asy
         postMessage.call(this, message);
         if (message.type === 'working') {
           BroadcastChannel.prototype.postMessage = postMessage;
-          for (const end = Date.now() + 15_000; Date.now() < end; );
+          for (const end = Date.now() + 15_000; Date.now() < end;);
         }
       };
     });

@@ -66,7 +66,7 @@ export async function testRenders(t, tab) {
       const wrong = [];
       // biome-ignore lint/correctness/noComponentHookFactories: this function travels to the page, and runs once
       function Row({ n }) {
-        for (const end = performance.now() + 3; performance.now() < end; );
+        for (const end = performance.now() + 3; performance.now() < end;);
         const [row] = useSuspenseQuery("SELECT :n AS n FROM invites WHERE _id = 'a'", { n }).data;
         if (row.n !== n) wrong.push(n);
         return row.n;
