@@ -6,8 +6,14 @@
 #include <optional>
 
 #ifdef IBID_LONG_TESTS
+// RapidJSON 1.1.0 assigns to a constant in a template that nothing instantiates. GCC rejects that since version 15.
+#pragma GCC diagnostic push
+#if __GNUC__ >= 15
+#pragma GCC diagnostic ignored "-Wtemplate-body"
+#endif
 #include <rapidjson/document.h>
 #include <rapidjson/writer.h>
+#pragma GCC diagnostic pop
 #endif
 
 namespace shop {
