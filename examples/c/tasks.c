@@ -5,7 +5,6 @@
 #include <ibid.h>
 #include <jansson.h>
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,7 +33,7 @@ static _Noreturn void fail(const char *what, const char *why) {
 
 /* Prints an error, unless it only means that the program is ending. */
 static void report(const char *what, ibid_bytes error) {
-    if (strstr((const char *)error.data, "\"store/closed\"") == NULL) {
+    if (strstr((const char *)error.data, "\"store/closed\"") == nullptr) {
         (void)fprintf(stderr, "%s: %s\n", what, (const char *)error.data);
     }
 }
@@ -42,7 +41,7 @@ static void report(const char *what, ibid_bytes error) {
 /* Frees a request, and returns its text, which the caller frees. Jansson builds no request from invalid UTF-8. */
 static char *text_of(const char *method, json_t *request) {
     char *text = json_dumps(request, JSON_COMPACT);
-    if (text == NULL) {
+    if (text == nullptr) {
         fail(method, "a text is not UTF-8, or there is no memory");
     }
     json_decref(request);
@@ -86,7 +85,7 @@ static void list(void) {
         const json_t *task = json_array_get(tasks, i);
         const char *title = json_string_value(json_object_get(task, "title"));
         printf("%zu [%c] %s\n", i + 1, json_is_true(json_object_get(task, "done")) ? 'x' : ' ',
-               title == NULL ? "" : title);
+               title == nullptr ? "" : title);
     }
     if (json_array_size(tasks) == 0) {
         puts("(nothing to do)");
@@ -104,7 +103,7 @@ static void add(const char *title) {
     clock_gettime(CLOCK_REALTIME, &now);
     json_int_t now_ms = now.tv_sec * 1000LL + now.tv_nsec / 1000000;
     json_t *arguments = json_pack("{s:s, s:I}", "title", title, "now", now_ms);
-    if (arguments == NULL) {
+    if (arguments == nullptr) {
         puts("the title is not UTF-8");
         return;
     }
@@ -114,10 +113,10 @@ static void add(const char *title) {
 
 static void change(const char *number, const char *query) {
     pthread_mutex_lock(&screen);
-    const json_t *task = json_array_get(json_object_get(shown, "rows"), strtoul(number, NULL, 10) - 1);
+    const json_t *task = json_array_get(json_object_get(shown, "rows"), strtoul(number, nullptr, 10) - 1);
     json_t *id = json_deep_copy(json_object_get(task, "_id"));
     pthread_mutex_unlock(&screen);
-    if (id == NULL) {
+    if (id == nullptr) {
         printf("there is no task %s\n", number);
         return;
     }
@@ -146,7 +145,7 @@ static void perform(const char *command, const char *rest) {
 static void log_in(const char *token, const json_t *event) {
     char *text = text_of("auth.login", json_pack("{s:s, s:s}", "provider", "__playgroundProvider", "token", token));
     uint64_t question = (uint64_t)json_integer_value(json_object_get(event, "question"));
-    ibid_send(queue, FIRST_LOGIN + question, "auth.login", text, strlen(text), NULL);
+    ibid_send(queue, FIRST_LOGIN + question, "auth.login", text, strlen(text), nullptr);
     free(text);
 }
 
@@ -154,8 +153,8 @@ static void *receive(void *token) {
     uint64_t id = 0;
     ibid_bytes bytes;
     for (int32_t status; (status = ibid_next(queue, -1, &id, &bytes)) != IBID_CLOSED; ibid_free(bytes.data)) {
-        json_t *message = json_loads((const char *)bytes.data, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
-        if (status == IBID_ERROR || message == NULL || json_is_object(json_object_get(message, "error"))) {
+        json_t *message = json_loads((const char *)bytes.data, JSON_DECODE_ANY | JSON_ALLOW_NUL, nullptr);
+        if (status == IBID_ERROR || message == nullptr || json_is_object(json_object_get(message, "error"))) {
             report("error", bytes);
         } else if (id == OBSERVER) {
             pthread_mutex_lock(&screen);
@@ -173,7 +172,7 @@ static void *receive(void *token) {
         }
         json_decref(message);
     }
-    return NULL;
+    return nullptr;
 }
 
 /* ---- starting */
@@ -198,16 +197,16 @@ static options parse(int count, char **words) {
 }
 
 static json_t *connect_options(const options *chosen) {
-    if (chosen->server != NULL) {
+    if (chosen->server != nullptr) {
         return json_pack("{s:s, s:s}", "mode", "server", "url", chosen->server);
     }
-    if (chosen->shared_key == NULL) {
+    if (chosen->shared_key == nullptr) {
         return json_pack("{s:s}", "mode", "smallPeersOnly");
     }
     /* With a shared key, the terminals find each other on the local network. */
     char key[4096] = "";
     FILE *file = fopen(chosen->shared_key, "r");
-    if (file == NULL || fread(key, 1, sizeof key - 1, file) == 0 || fclose(file) != 0) {
+    if (file == nullptr || fread(key, 1, sizeof key - 1, file) == 0 || fclose(file) != 0) {
         fail(chosen->shared_key, "cannot read the key");
     }
     return json_pack("{s:s, s:s}", "mode", "smallPeersOnly", "privateKey", key);
@@ -216,12 +215,12 @@ static json_t *connect_options(const options *chosen) {
 /* Replaces the default transports, which are the local network and the radios, with ports on this machine. */
 static void use_ports(const options *chosen) {
     json_t *transports = json_object();
-    if (chosen->listen != NULL) {
-        json_int_t port = strtoll(chosen->listen, NULL, 10);
+    if (chosen->listen != nullptr) {
+        json_int_t port = strtoll(chosen->listen, nullptr, 10);
         json_t *tcp = json_pack("{s:b, s:s, s:I}", "enabled", true, "interfaceIp", "127.0.0.1", "port", port);
         json_object_set_new(transports, "listen", json_pack("{s:o}", "tcp", tcp));
     }
-    if (chosen->connect != NULL) {
+    if (chosen->connect != nullptr) {
         json_object_set_new(transports, "connect", json_pack("{s:[s+]}", "tcpServers", "127.0.0.1:", chosen->connect));
     }
     require("transports.set", transports);
@@ -235,10 +234,10 @@ int main(int count, char **words) {
     }
     require("database.open", json_pack("{s:i, s:s, s:s, s:o}", "callsVersion", 1, "databaseID", "tasks", "directory",
                                        chosen.data, "connect", connect_options(&chosen)));
-    if (chosen.listen != NULL || chosen.connect != NULL) {
+    if (chosen.listen != nullptr || chosen.connect != nullptr) {
         use_ports(&chosen);
     }
-    if (chosen.server != NULL) {
+    if (chosen.server != nullptr) {
         watch(LOGIN_HANDLER, "auth.handler", json_object());
     }
     watch(SUBSCRIPTION, "sync.subscribe", json_pack("{s:s}", "query", "SELECT * FROM tasks"));
@@ -248,25 +247,25 @@ int main(int count, char **words) {
           json_pack("{s:s}", "query",
                     "SELECT * FROM tasks WHERE coalesce(deleted, false) = false ORDER BY createdAt, _id"));
     pthread_t receiver;
-    if (pthread_create(&receiver, NULL, receive, (void *)chosen.token) != 0) {
+    if (pthread_create(&receiver, nullptr, receive, (void *)chosen.token) != 0) {
         fail("pthread_create", "cannot start a thread");
     }
 
     char line[1024];
-    while (fgets(line, sizeof line, stdin) != NULL) {
+    while (fgets(line, sizeof line, stdin) != nullptr) {
         char *rest = line;
         const char *command = strtok_r(line, " \r\n", &rest);
-        if (command != NULL && strcmp(command, "quit") == 0) {
+        if (command != nullptr && strcmp(command, "quit") == 0) {
             break;
         }
-        if (command != NULL) {
+        if (command != nullptr) {
             rest[strcspn(rest, "\r\n")] = '\0';
             perform(command, rest);
         }
     }
     require("database.close", json_object());
     ibid_queue_close(queue);
-    pthread_join(receiver, NULL);
+    pthread_join(receiver, nullptr);
     json_decref(shown);
     return 0;
 }

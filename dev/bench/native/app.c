@@ -32,7 +32,7 @@ static ibid_queue queue;
 /* The original stdout. Whatever the runtime prints goes to stderr. */
 static int answers;
 
-static void fail(const char *what, const void *why) {
+[[noreturn]] static void fail(const char *what, const void *why) {
     fprintf(stderr, "%s failed: %s\n", what, (const char *)why);
     exit(1);
 }
@@ -46,7 +46,7 @@ static long long now_micros(void) {
 static void answer(long long number) { dprintf(answers, "%lld\n", number); }
 
 /* Returns the reply, which is valid until the next call. */
-__attribute__((format(printf, 2, 3))) static const char *call(const char *method, const char *format, ...) {
+[[gnu::format(printf, 2, 3)]] static const char *call(const char *method, const char *format, ...) {
     static ibid_bytes reply;
     ibid_free(reply.data);
     char *request;
@@ -74,7 +74,7 @@ static void watch(uint64_t id, const char *method, const char *request) {
 static long long count(void) {
     const char *reply = call("store.execute", "{\"query\":\"SELECT COUNT(*) AS n FROM orders\"}");
     const char *field = strstr(reply, "\"n\":");
-    if (field == NULL) {
+    if (field == nullptr) {
         fail("counting", reply);
     }
     return atoll(field + strlen("\"n\":"));
@@ -100,13 +100,11 @@ static long long longest_write_until(long long wanted) {
     return longest;
 }
 
-static void on_message(void *context, uint64_t id, int32_t status, uint8_t *data, size_t length) {
-    (void)context;
-    (void)length;
+static void on_message(void *, uint64_t id, int32_t status, uint8_t *data, size_t) {
     if (id == OBSERVER && status == IBID_EVENT) {
         long long seen = now_micros();
         static const char next[] = "{\"observer\":2}";
-        ibid_send(queue, NEXT_PATCH, "store.next", next, strlen(next), NULL);
+        ibid_send(queue, NEXT_PATCH, "store.next", next, strlen(next), nullptr);
         answer(seen);
     }
     ibid_free(data);
@@ -120,7 +118,7 @@ static void run(const char *command, const char *argument) {
     } else if (strcmp(command, "count") == 0) {
         result = count();
     } else if (strcmp(command, "first") == 0) {
-        result = strstr(call("store.execute", "{\"query\":\"SELECT * FROM orders LIMIT 1\"}"), "\"_id\"") != NULL;
+        result = strstr(call("store.execute", "{\"query\":\"SELECT * FROM orders LIMIT 1\"}"), "\"_id\"") != nullptr;
     } else if (strcmp(command, "listen") == 0) {
         call("transports.set", "{\"listen\":{\"tcp\":{\"enabled\":true,\"interfaceIp\":\"127.0.0.1\",\"port\":%s}}}",
              argument);
@@ -136,7 +134,7 @@ static void run(const char *command, const char *argument) {
     } else if (strcmp(command, "observe") == 0) {
         watch(OBSERVER, "store.observe",
               "{\"query\":\"SELECT _id, counter FROM orders WHERE counter > 0 ORDER BY counter DESC LIMIT 1\"}");
-        if (ibid_listen(queue, on_message, NULL) == IBID_ERROR) {
+        if (ibid_listen(queue, on_message, nullptr) == IBID_ERROR) {
             fail("listening", "the queue is closed");
         }
         return; /* the observer's first result is the answer */
@@ -168,12 +166,12 @@ int main(int count, char **arguments) {
     } else {
         fail("starting", "usage: app FOLDER [SHARED_KEY]");
     }
-    char *line = NULL;
+    char *line = nullptr;
     size_t capacity = 0;
     while (getline(&line, &capacity, stdin) > 0) {
         char *rest = line;
         const char *command = strsep(&rest, " \n");
-        run(command, rest == NULL ? "" : strsep(&rest, "\n"));
+        run(command, rest == nullptr ? "" : strsep(&rest, "\n"));
     }
     free(line);
     call("database.close", "{}");

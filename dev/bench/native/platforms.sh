@@ -20,7 +20,7 @@ first_row_seconds() {
   elif [[ $(readelf --file-header libibid.so) == *AArch64* ]]; then
     cc=aarch64-linux-gnu-gcc run=("$here/../../targets/arm64.sh" run ./first-row)
   fi
-  $cc -I "$1/include" "$here/first_row.c" -L . -libid "-Wl,--allow-shlib-undefined,-rpath,$PWD" -o first-row
+  $cc -std=c2x -I "$1/include" "$here/first_row.c" -L . -libid "-Wl,--allow-shlib-undefined,-rpath,$PWD" -o first-row
   "${run[@]}" '{"query": "INSERT INTO cars DOCUMENTS ({})"}' >answer
   for _ in 1 2 3 4 5; do
     { time "${run[@]}" '{"query": "SELECT * FROM cars"}' >answer 2>&3; } 3>&2 2>>durations

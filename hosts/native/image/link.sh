@@ -12,7 +12,8 @@ jdk_libraries=("$target_jdk"/lib/lib{java,net,nio,zip,extnet}.so)
 [ ! -e "$target_jdk/lib/libz.so" ] || jdk_libraries+=("$target_jdk/lib/libz.so")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-flags=(-std=c11 -O2 -Wall -Wextra -fPIC -fstack-protector-strong -pthread "-I$image_jdk/include" "-I$image_jdk/include/linux"
+# The cross compiler is GCC 12, which knows C23 only as c2x.
+flags=(-std=c2x -O2 -Wall -Wextra -fPIC -fstack-protector-strong -pthread "-I$image_jdk/include" "-I$image_jdk/include/linux"
   "-I$image_folder/../include" "-I$image_folder/../src/main/c" "-I$image_folder/src/c" "-ffile-prefix-map=${image_folder%/*}=.")
 
 (cd "$work" && "${tools}gcc" -c -fvisibility=hidden "${flags[@]}" "-I$image/include" "$image_folder"/src/c/*.c)

@@ -102,7 +102,8 @@ compile_library() {
   local shared=$host/src/main/c own=$linked_folder/src
   # The bash of macOS would expand the braces of "local name=(…)" over the whole assignment.
   local compile posix
-  compile=("$cc" -std=c11 -O2 -Wall -Wextra -pthread -I "$host/include" -I "$shared" -isystem "$jdk/include" -isystem "$jdk/include/$headers"
+  # MinGW is GCC 12, which knows C23 only as c2x.
+  compile=("$cc" -std=c2x -O2 -Wall -Wextra -pthread -I "$host/include" -I "$shared" -isystem "$jdk/include" -isystem "$jdk/include/$headers"
     "-ffile-prefix-map=$host=." -o "$out/lib/$library" "$shared"/{ibid,errors,dart_port}.c "$own/hotspot.c")
   posix=(-fPIC -fstack-protector-strong "$shared"/{guest,stream}.c "$own/hotspot_posix.c")
   grep -o -E '(ibid|JNI)_[A-Za-z_]+' "$shared/exports.map" >exports
@@ -124,7 +125,7 @@ compile_library() {
 
 # Runs a usual program, and archives the classes that it has loaded (class data sharing).
 archive_classes() {
-  "$cc" -I "$host/include" "$linked_folder/src/warm_up.c" "$out/lib/$library" "-Wl,-rpath,$PWD/$out/lib" -o $out/lib/warm-up
+  "$cc" -std=c2x -I "$host/include" "$linked_folder/src/warm_up.c" "$out/lib/$library" "-Wl,-rpath,$PWD/$out/lib" -o $out/lib/warm-up
   IBID_RUNTIME_OPTIONS="-XX:DumpLoadedClassList=classes.list -XX:TieredStopAtLevel=1 -Duser.home=home" quietly run $out/lib/warm-up
   quietly run $runtime/bin/java -Xshare:dump -Xmx512m -XX:SharedClassListFile=classes.list
   rm $out/lib/warm-up*

@@ -26,23 +26,17 @@ void ibid_reserve_standard_descriptors(void) {}
 
 ibid_mask_changes ibid_prepare_signal_mask(void) { return (ibid_mask_changes){false, false}; }
 
-void ibid_restore_signal_mask(ibid_mask_changes changes) { (void)changes; }
+void ibid_restore_signal_mask(ibid_mask_changes) {}
 
 int ibid_defer_cancellation(void) { return 0; }
 
-void ibid_restore_cancellation(int state) { (void)state; }
+void ibid_restore_cancellation(int) {}
 
-bool ibid_on_fork(void (*in_child)(void)) {
-    (void)in_child;
-    return true;
-}
+bool ibid_on_fork(void (*)(void)) { return true; }
 
 /* A thread's destructors run under a lock of the whole process: the loader's or, on Wine, that of the fiber-local
  * slots. Detaching there can deadlock with a thread that starts. So none is armed, and each call detaches itself. */
-bool ibid_set_thread_destructor(void (*destructor)(void)) {
-    (void)destructor;
-    return true;
-}
+bool ibid_set_thread_destructor(void (*)(void)) { return true; }
 
 bool ibid_arm_thread_destructor(void) { return false; }
 

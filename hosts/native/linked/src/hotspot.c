@@ -53,10 +53,7 @@ const char *hotspot_missing_file(const char *path) {
                            path);
 }
 
-const char *ibid_check_resources(uint64_t heap_bytes) {
-    (void)heap_bytes;
-    return hotspot_find();
-}
+const char *ibid_check_resources(uint64_t) { return hotspot_find(); }
 
 static jmp_buf failed_start;
 static _Thread_local bool is_starting;

@@ -139,8 +139,7 @@ void hotspot_save_process(void) {
     }
 }
 
-void hotspot_restore_process(JNIEnv *env) {
-    (void)env;
+void hotspot_restore_process(JNIEnv *) {
     for (size_t i = 0; i < ARRAYSIZE(JAVA_VARIABLES); i++) {
         if (saved.variables[i] != NULL) {
             UCRT(_wputenv_s)(JAVA_VARIABLES[i], saved.variables[i]);

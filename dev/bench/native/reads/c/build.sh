@@ -1,2 +1,2 @@
 set -eu
-cc -O2 -o "$1/reads" reads.c $(pkg-config --cflags --libs ibid sqlite3)
+cc -std=c23 -O2 -o "$1/reads" reads.c $(pkg-config --cflags --libs ibid sqlite3)

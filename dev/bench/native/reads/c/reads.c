@@ -2,7 +2,6 @@
 #define _GNU_SOURCE
 #include <ibid.h>
 #include <sqlite3.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,7 +14,7 @@ typedef long (*reader)(const char *id, bool wants_quantity);
 static ibid_queue queue;
 static sqlite3_stmt *select_order;
 
-static void fail(const char *what, const void *why) {
+[[noreturn]] static void fail(const char *what, const void *why) {
     fprintf(stderr, "%s failed: %s\n", what, (const char *)why);
     exit(1);
 }
@@ -23,7 +22,7 @@ static void fail(const char *what, const void *why) {
 /* Returns the bytes after the first occurrence of a text. */
 static const uint8_t *after(const void *bytes, size_t length, const char *text) {
     const uint8_t *found = memmem(bytes, length, text, strlen(text));
-    if (found == NULL) {
+    if (found == nullptr) {
         fail("finding a field", text);
     }
     return found + strlen(text);
@@ -85,8 +84,8 @@ static void open_ibid(const char *folder) {
 
 static void open_sqlite(const char *file) {
     sqlite3 *database;
-    if (sqlite3_open_v2(file, &database, SQLITE_OPEN_READWRITE, NULL) != SQLITE_OK ||
-        sqlite3_prepare_v2(database, "SELECT doc FROM orders WHERE id = ?", -1, &select_order, NULL) != SQLITE_OK) {
+    if (sqlite3_open_v2(file, &database, SQLITE_OPEN_READWRITE, nullptr) != SQLITE_OK ||
+        sqlite3_prepare_v2(database, "SELECT doc FROM orders WHERE id = ?", -1, &select_order, nullptr) != SQLITE_OK) {
         fail("opening", sqlite3_errmsg(database));
     }
 }
@@ -108,8 +107,8 @@ static double pass(reader read, char **ids, size_t count, bool wants_quantity, l
 }
 
 int main(int argument_count, char **arguments) {
-    FILE *file = argument_count == 4 ? fopen(arguments[3], "r") : NULL;
-    if (file == NULL) {
+    FILE *file = argument_count == 4 ? fopen(arguments[3], "r") : nullptr;
+    if (file == nullptr) {
         fail("starting", "usage: reads ibid|sqlite PATH IDS");
     }
     static char *ids[IDS_MAX];

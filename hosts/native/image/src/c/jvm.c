@@ -42,8 +42,7 @@ jlong JVM_NanoTime(void) { return nanos(CLOCK_MONOTONIC); }
 jlong JVM_CurrentTimeMillis(void) { return nanos(CLOCK_REALTIME) / 1000000; }
 
 /* Returns the nanoseconds since the given second, or -1 if the caller must choose a nearer one. */
-jlong JVM_GetNanoTimeAdjustment(JNIEnv *env, jclass type, jlong second) {
-    (void)env, (void)type;
+jlong JVM_GetNanoTimeAdjustment(JNIEnv *, jclass, jlong second) {
     jlong now = nanos(CLOCK_REALTIME);
     return labs(now / NANOS_PER_SECOND - second) >= 1L << 32 ? -1 : now - second * NANOS_PER_SECOND;
 }

@@ -38,8 +38,7 @@ int runtime_pthread_create(pthread_t *thread, const pthread_attr_t *attributes, 
 }
 
 /* The JDK would reset the action for SIGCHLD, and handle SIGRTMAX-2. */
-int runtime_sigaction(int number, const struct sigaction *action, struct sigaction *before) {
-    (void)action;
+int runtime_sigaction(int number, const struct sigaction *, struct sigaction *before) {
     return sigaction(number, NULL, before);
 }
 
@@ -52,16 +51,10 @@ void runtime_Java_sun_nio_ch_UnixDispatcher_preClose0(JNIEnv *env, jclass type, 
 }
 
 /* The JDK would then send that thread SIGRTMAX-2. So it would for a regular file, where a signal interrupts nothing. */
-int runtime_pthread_kill(pthread_t thread, int number) {
-    (void)thread, (void)number;
-    return 0;
-}
+int runtime_pthread_kill(pthread_t, int) { return 0; }
 
 /* The runtime would raise the limit of open files, for the app's children too. */
-int runtime_setrlimit(int resource, const struct rlimit *limit) {
-    (void)resource, (void)limit;
-    return 0;
-}
+int runtime_setrlimit(int, const struct rlimit *) { return 0; }
 
 /* A child would run the app's fork handlers, and send it SIGCHLD. Starting one throws an IOException. */
 pid_t runtime_fork(void) {
@@ -71,8 +64,7 @@ pid_t runtime_fork(void) {
 
 pid_t runtime_vfork(void) { return runtime_fork(); }
 
-int runtime_posix_spawn(pid_t *child, const char *path, const posix_spawn_file_actions_t *actions,
-                        const posix_spawnattr_t *attributes, char *const arguments[], char *const environment[]) {
-    (void)child, (void)path, (void)actions, (void)attributes, (void)arguments, (void)environment;
+int runtime_posix_spawn(pid_t *, const char *, const posix_spawn_file_actions_t *, const posix_spawnattr_t *,
+                        char *const[], char *const[]) {
     return errno = ENOSYS;
 }

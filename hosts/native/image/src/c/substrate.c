@@ -23,10 +23,7 @@ char **getEnviron(void) { return environ; }
 int getThreadId(void) { return (int)syscall(SYS_gettid); }
 
 /* The value for an unknown time. Only the management beans ask. */
-long getThreadUserTimeSlow(int thread) {
-    (void)thread;
-    return -1;
-}
+long getThreadUserTimeSlow([[maybe_unused]] int thread) { return -1; }
 
 void codeSynchronization_clearCache(char *start, long size) { __builtin___clear_cache(start, start + size); }
 
@@ -43,8 +40,7 @@ void *mremapP(void *from, size_t size, size_t new_size, int flags, void *to) {
 
 /* Returns the name of the time zone, which the caller frees. For a name that the JDK does not know, it takes the
  * system's present offset. */
-char *SVM_FindJavaTZmd(const char *windows_names, int length) {
-    (void)windows_names, (void)length;
+char *SVM_FindJavaTZmd([[maybe_unused]] const char *windows_names, [[maybe_unused]] int length) {
     static const char folder[] = "zoneinfo/";
     char target[PATH_MAX] = "";
     const char *zone = getenv("TZ");
@@ -68,12 +64,6 @@ void determineCPUFeatures(CPUFeatures *features) {
 #endif
 
 /* These two return 0 for a processor that suffices. runtime.c starts the runtime on no other. */
-int checkCPUFeatures(const char *required) {
-    (void)required;
-    return 0;
-}
+int checkCPUFeatures([[maybe_unused]] const char *required) { return 0; }
 
-int checkCPUFeaturesOrExit(const char *required, const char *message) {
-    (void)required, (void)message;
-    return 0;
-}
+int checkCPUFeaturesOrExit([[maybe_unused]] const char *required, [[maybe_unused]] const char *message) { return 0; }

@@ -50,12 +50,9 @@ static inline void restore_flags(const floating_point_state *state) {
 
 #else
 
-static inline bool note_if_default(floating_point_state *state) {
-    (void)state;
-    return false;
-}
+static inline bool note_if_default(floating_point_state *) { return false; }
 
-static inline void restore_flags(const floating_point_state *state) { (void)state; }
+static inline void restore_flags(const floating_point_state *) {}
 
 #endif
 

@@ -105,10 +105,7 @@ bool ibid_on_fork(void (*in_child)(void)) { return pthread_atfork(NULL, NULL, in
 static pthread_key_t destructor_key;
 static void (*thread_destructor)(void);
 
-static void on_thread_end(void *unused) {
-    (void)unused;
-    thread_destructor();
-}
+static void on_thread_end(void *) { thread_destructor(); }
 
 bool ibid_set_thread_destructor(void (*destructor)(void)) {
     thread_destructor = destructor;

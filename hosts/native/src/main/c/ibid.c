@@ -185,8 +185,7 @@ static int32_t start_runtime(ibid_bytes *error) {
 }
 
 /* A running VM, such as Android's, has loaded this library. If it has the class Bridge, the library uses that VM. */
-JNIEXPORT jint JNICALL JNI_OnLoad(JavaVM *vm, void *reserved) {
-    (void)reserved;
+JNIEXPORT jint JNICALL JNI_OnLoad(JavaVM *vm, void *) {
     JNIEnv *env = NULL;
     pthread_mutex_lock(&start_lock);
     if (!is_running && (*vm)->GetEnv(vm, (void **)&env, JNI_VERSION_1_6) == JNI_OK) {

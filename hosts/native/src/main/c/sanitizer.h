@@ -45,8 +45,8 @@ static inline void sanitizer_acquire(void *address) {
 /* Other linkers reject a weak function that no library defines. */
 static inline void sanitizer_enter_java(void) {}
 static inline void sanitizer_leave_java(void) {}
-static inline void sanitizer_release(void *address) { (void)address; }
-static inline void sanitizer_acquire(void *address) { (void)address; }
+static inline void sanitizer_release(void *) {}
+static inline void sanitizer_acquire(void *) {}
 
 #endif
 

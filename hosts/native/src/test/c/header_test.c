@@ -120,10 +120,7 @@ static void observe_count(void *context, uint64_t id, int32_t status, uint8_t *d
 static pthread_key_t last_words;
 
 /* Runs after the library's own destructor has detached the thread, since its key is the younger one. */
-static void call_while_ending(void *unused) {
-    (void)unused;
-    EXPECT(execute(COUNT), IBID_REPLY, "rows");
-}
+static void call_while_ending(void *) { EXPECT(execute(COUNT), IBID_REPLY, "rows"); }
 
 static void *write_and_read(void *unused) {
     pthread_setspecific(last_words, &last_words);
@@ -290,10 +287,7 @@ static void folder_in_utf8(void) {
 static volatile sig_atomic_t signals_handled;
 static sigjmp_buf after_fault;
 
-static void count_signal(int number) {
-    (void)number;
-    signals_handled++;
-}
+static void count_signal(int) { signals_handled++; }
 
 static void recover(int number) { siglongjmp(after_fault, number); }
 

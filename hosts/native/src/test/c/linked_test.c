@@ -91,8 +91,7 @@ static DWORD WINAPI insert_on_thread(void *unused) {
 }
 
 /* Windows runs this after it has killed the other threads. */
-static void WINAPI call_after_exit(void *unused) {
-    (void)unused;
+static void WINAPI call_after_exit(void *) {
     ibid_queue_close(queue);
     const char *text = ibid_call(queue, "database.close", "{}", 2, NULL) == IBID_ERROR ? "closed" : "open";
     WriteFile(GetStdHandle(STD_OUTPUT_HANDLE), text, (DWORD)strlen(text), &(DWORD){0}, NULL);

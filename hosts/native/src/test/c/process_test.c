@@ -61,10 +61,7 @@ int pthread_create(pthread_t *thread, const pthread_attr_t *attributes, void *(*
 
 /* ---- two databases that sync */
 
-static void ignore(void *context, uint64_t id, int32_t status, uint8_t *data, size_t length) {
-    (void)context, (void)id, (void)status, (void)length;
-    ibid_free(data);
-}
+static void ignore(void *, uint64_t, int32_t, uint8_t *data, size_t) { ibid_free(data); }
 
 static bool post_nowhere(int64_t target, void *message) { return target != 0 && message != NULL; }
 
@@ -125,10 +122,7 @@ static void check_that_the_port_is_free(void) {
 
 static atomic_int signals_handled;
 
-static void count_signal(int number) {
-    (void)number;
-    signals_handled++;
-}
+static void count_signal(int) { signals_handled++; }
 
 /* These fields of a status file count what any library uses, or repeat what has a line of its own. */
 static bool is_left_out(const char *line) {

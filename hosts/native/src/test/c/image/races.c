@@ -7,15 +7,13 @@
 static int handed_over;
 static sem_t has_read;
 
-static void read_variable(void *context, uint64_t id, int32_t status, uint8_t *data, size_t length) {
-    (void)context, (void)id, (void)length;
+static void read_variable(void *, uint64_t, int32_t status, uint8_t *data, size_t) {
     CHECK(status != IBID_ERROR && handed_over > 0);
     ibid_free(data);
     sem_post(&has_read);
 }
 
-int main(int count, char **arguments) {
-    (void)arguments;
+int main(int count, char **) {
     open_database();
     CHECK(sem_init(&has_read, 0, 0) == 0 && ibid_listen(queue, read_variable, NULL) == IBID_REPLY);
     for (int id = 1; id <= 50; id++) {

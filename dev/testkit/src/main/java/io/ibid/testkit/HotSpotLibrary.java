@@ -213,7 +213,7 @@ final class HotSpotLibrary {
 
     private static void compile(Path folder, Path lib, String flag) throws IOException, InterruptedException {
         Path sources = MODULE.resolve("src/main/c");
-        Command.of("gcc", "-std=c11", "-g", flag, "-Wall", "-Wextra", "-Wconversion", "-Werror", "-pthread")
+        Command.of("gcc", "-std=c23", "-g", flag, "-Wall", "-Wextra", "-Wconversion", "-Werror", "-pthread")
                 .arguments("-shared", "-fPIC", "-Wl,-soname,libibid.so,-z,nodelete")
                 .arguments("-Wl,--version-script=" + sources.resolve("exports.map"))
                 .arguments("-I", MODULE.resolve("include"), "-I", sources)
@@ -248,7 +248,7 @@ final class HotSpotLibrary {
     private static void archiveClasses(Path folder, String classPath) throws IOException, InterruptedException {
         Path runtime = folder.resolve("runtime");
         String archive = "-XX:SharedArchiveFile=" + runtime.resolve("classes.jsa");
-        Command.of("gcc", LINKED.resolve("src/warm_up.c"), "-o", runtime.resolve("warm-up"))
+        Command.of("gcc", "-std=c23", LINKED.resolve("src/warm_up.c"), "-o", runtime.resolve("warm-up"))
                 .arguments("-I", folder.resolve("include"), folder.resolve("lib/libibid.so"))
                 .output();
         writeOptions(runtime, classPath, "-XX:DumpLoadedClassList=" + runtime.resolve("classes.list"));

@@ -39,7 +39,7 @@ public final class CPrograms {
 
     private static Path compile(Path source, Path target, Path lib, String... flags)
             throws IOException, InterruptedException {
-        Command.of(Programs.require("gcc"), "-std=c11", "-g", "-Wall", "-Wextra", "-Werror", "-pthread")
+        Command.of(Programs.require("gcc"), "-std=c23", "-g", "-Wall", "-Wextra", "-Werror", "-pthread")
                 .arguments((Object[]) flags)
                 .arguments("-I", NativeLibrary.folder().resolve("include"), source, "-o", target)
                 .arguments("-L", lib, "-libid", "-lm", "-Wl,-rpath," + lib)

@@ -203,6 +203,7 @@ class CProgramsTest {
         Command.of(Programs.require("cppcheck"), "--quiet", "--error-exitcode=1", "--inline-suppr", "--language=c")
                 .arguments("--enable=warning,style,performance", "--library=posix", "--library=gnu")
                 .arguments("--suppress=constParameter") // it ignores that the type of a callback is fixed
+                .arguments("-Dnullptr=NULL") // it knows no C23
                 .arguments("-DIBID_RUNTIME_ID=\"\"", "-D__ELF__", "-D__linux__", "-DJNIEXPORT=", "-DJNICALL=")
                 .arguments("-I", CPrograms.MODULE.resolve("include"), "-I", CPrograms.MODULE.resolve("src/main/c"))
                 .arguments(Stream.of(sources())

@@ -52,6 +52,17 @@ class HeaderTest {
         passesWithoutWritingToStdout("writes_beside_a_full_heap");
     }
 
+    /** Apps, cgo and Swift choose their own standard. The C++ SDK includes the header as C++11. */
+    @Test
+    void anAppInC11CompilesAndLinks() throws Exception {
+        Path source = Files.writeString(folder.resolve("app.c"), """
+                #include <ibid.h>
+                int main(void) { ibid_free(NULL); }
+                """);
+        Path app = CPrograms.plain(source, folder.resolve("app"), "-std=c11", "-Wpedantic");
+        assertThat(CPrograms.command(app).output()).isEmpty();
+    }
+
     @Test
     void theLibraryUsesTheVmThatLoadsIt() throws Exception {
         Path test = CPrograms.plain(SOURCE, folder.resolve("libtest.so"), "-shared", "-fPIC");

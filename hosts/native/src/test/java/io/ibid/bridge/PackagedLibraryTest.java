@@ -20,7 +20,7 @@ class PackagedLibraryTest extends CTargetSuite {
         return new CTarget() {
             @Override
             public Path compile(Path source, Path program) throws IOException, InterruptedException {
-                Command compiler = Command.of(OS.WINDOWS.isCurrentOs() ? "gcc" : "cc", "-std=c11", "-pthread", source)
+                Command compiler = Command.of(OS.WINDOWS.isCurrentOs() ? "gcc" : "cc", "-std=c2x", "-pthread", source)
                         .arguments("-I", archive.resolve("include"));
                 if (OS.WINDOWS.isCurrentOs()) {
                     // Windows looks for the DLL beside the program.

@@ -61,7 +61,7 @@ public final class Programs {
     ProcessBuilder appWithoutKeys(Path folder) throws IOException, InterruptedException {
         if (app == null) {
             Path built = cache("app").resolve("app");
-            String compile = "cc -O2 -o \"$0\" app.c $(pkg-config --cflags --libs ibid)";
+            String compile = "cc -std=c23 -O2 -o \"$0\" app.c $(pkg-config --cflags --libs ibid)";
             run(withLibrary("sh", "-c", compile, built.toString())
                     .directory(sources().toFile()));
             app = built;

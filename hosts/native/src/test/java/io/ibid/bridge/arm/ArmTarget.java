@@ -30,7 +30,7 @@ record ArmTarget(Path archive) implements CTarget {
 
     Path compileWith(Path program, Object... sourcesAndFlags) throws IOException, InterruptedException {
         Path lib = archive.resolve("lib");
-        Command.of(Programs.require("aarch64-linux-gnu-gcc"), "-std=c11", "-Wall", "-Wextra", "-Werror", "-pthread")
+        Command.of(Programs.require("aarch64-linux-gnu-gcc"), "-std=c2x", "-Wall", "-Wextra", "-Werror", "-pthread")
                 .arguments(sourcesAndFlags)
                 .arguments("-I", archive.resolve("include"), "-o", program)
                 .arguments("-L", lib, "-libid", "-lm", "-Wl,-rpath," + lib)

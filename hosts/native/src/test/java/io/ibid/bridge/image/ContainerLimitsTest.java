@@ -23,7 +23,7 @@ class ContainerLimitsTest {
     static void compile(@TempDir Path folder) throws Exception {
         Path sources = ImageScripts.FOLDER.resolve("src/c");
         program = folder.resolve("limits");
-        Command.of(Programs.require("gcc"), "-std=c11", "-Wall", "-Wextra", "-Werror", "-I" + sources, "-o", program)
+        Command.of(Programs.require("gcc"), "-std=c23", "-Wall", "-Wextra", "-Werror", "-I" + sources, "-o", program)
                 .arguments(sources.resolve("container.c"), ImageScripts.TEST_C.resolve("limits.c"))
                 .output();
     }

@@ -68,7 +68,7 @@ class AppleCompilationTest {
     /** A function that the target lacks, or has only in a later version, is an error too. */
     private void compile(String target, List<Path> sources) throws IOException, InterruptedException {
         zig("clang", target)
-                .arguments("-c", "-std=c11", "-O2", "-nostdinc")
+                .arguments("-c", "-std=c2x", "-O2", "-nostdinc")
                 .arguments("-Wall", "-Wextra", "-Wconversion", "-Wunguarded-availability", "-Werror")
                 .arguments("-isystem", ziglang.resolve("lib/include"))
                 .arguments("-isystem", ziglang.resolve("lib/libc/include/any-darwin-any"))

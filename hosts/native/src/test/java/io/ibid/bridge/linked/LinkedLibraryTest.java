@@ -26,7 +26,7 @@ class LinkedLibraryTest extends LinkedRuntimeSuite {
         return new CTarget() {
             @Override
             public Path compile(Path source, Path program) throws IOException, InterruptedException {
-                Command.of(Programs.require("gcc"), "-std=c11", "-Wall", "-Wextra", "-Werror", "-pthread", source)
+                Command.of(Programs.require("gcc"), "-std=c23", "-Wall", "-Wextra", "-Werror", "-pthread", source)
                         .arguments(
                                 "-I",
                                 archive().resolve("include"),
@@ -49,7 +49,7 @@ class LinkedLibraryTest extends LinkedRuntimeSuite {
     void theCodeLinksAgainstMusl() throws Exception {
         Programs.require("musl-gcc");
         Command.shell("""
-            musl-gcc -std=c11 -Wall -Wextra -Werror -shared -fPIC -Wl,--no-undefined -o "$LIBRARY" \
+            musl-gcc -std=c2x -Wall -Wextra -Werror -shared -fPIC -Wl,--no-undefined -o "$LIBRARY" \
             -I include -I src/main/c -I "$JDK/include" -I "$JDK/include/linux" \
             src/main/c/*.c linked/src/hotspot.c linked/src/hotspot_posix.c""")
                 .with("JDK", Command.JDK)

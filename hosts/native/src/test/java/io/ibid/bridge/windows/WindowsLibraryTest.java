@@ -32,7 +32,7 @@ class WindowsLibraryTest extends LinkedRuntimeSuite {
             public Path compile(Path source, Path program) throws IOException, InterruptedException {
                 Wine.require();
                 Path executable = Path.of(program + ".exe");
-                Command.of("x86_64-w64-mingw32-gcc-posix", "-std=c11", "-Wall", "-Wextra", "-Werror", "-static", source)
+                Command.of("x86_64-w64-mingw32-gcc-posix", "-std=c2x", "-Wall", "-Wextra", "-Werror", "-static", source)
                         .arguments("-I", archive().resolve("include"), archive().resolve("lib/ibid.lib"))
                         .arguments("-pthread", "-lcrypt32", "-o", executable)
                         .output();
