@@ -5,16 +5,18 @@
 #include "Ibid.h"
 
 #include <chrono>
+#include <format>
 #include <fstream>
 #include <iostream>
 #include <mutex>
 #include <sstream>
+#include <string_view>
 
 namespace {
 
 using Options = std::map<std::string, std::string>;
 
-const char *const HELP = "add TEXT · done N · undo N · remove N · list · quit";
+constexpr std::string_view HELP = "add TEXT · done N · undo N · remove N · list · quit";
 
 Options parse_options(int count, char **words) {
     if (count % 2 == 0) {
@@ -39,26 +41,25 @@ std::string read_file(const std::string &path) {
 std::shared_ptr<ditto::Ditto> open_database(const Options &options) {
     auto config =
         ditto::DittoConfig::default_config().set_database_id("tasks").set_persistence_directory(options.at("--data"));
-    if (options.count("--server") > 0) {
+    if (options.contains("--server")) {
         config.set_server_connect(options.at("--server"));
-    } else if (options.count("--shared-key") > 0) {
+    } else if (options.contains("--shared-key")) {
         // With a shared key, the terminals find each other on the local network.
         config.set_small_peers_only_connect(read_file(options.at("--shared-key")));
     }
     auto ditto = ditto::Ditto::open(config);
     if (const auto auth = ditto->get_auth()) {
-        const std::string token = options.at("--token");
-        auth->set_expiration_handler([token](const ditto::Ditto &database, std::uint32_t) {
+        auth->set_expiration_handler([token = options.at("--token")](const ditto::Ditto &database, std::uint32_t) {
             database.get_auth()->login(token, ditto::Authenticator::get_development_provider());
         });
     }
     ditto->update_transport_config([&](ditto::TransportConfig &transports) {
-        if (options.count("--listen") > 0) {
+        if (options.contains("--listen")) {
             transports.listen.tcp.enabled = true;
             transports.listen.tcp.interface_ip = "127.0.0.1";
             transports.listen.tcp.port = static_cast<std::uint16_t>(std::stoi(options.at("--listen")));
         }
-        if (options.count("--connect") > 0) {
+        if (options.contains("--connect")) {
             transports.connect.tcp_servers.insert("127.0.0.1:" + options.at("--connect"));
         }
     });
@@ -95,20 +96,21 @@ private:
     /// Shows the list after a local or a remote change, on a thread of the SDK.
     void show(const ditto::QueryResult &result) {
         {
-            const std::lock_guard<std::mutex> lock(mutex_);
+            const std::lock_guard lock(mutex_);
             shown_ = result.items();
         }
         list();
     }
 
     void list() {
-        const std::lock_guard<std::mutex> lock(mutex_);
+        const std::lock_guard lock(mutex_);
         if (shown_.empty()) {
             std::cout << "(nothing to do)\n";
         }
         for (std::size_t i = 0; i < shown_.size(); i++) {
             const nlohmann::json task = shown_[i].value();
-            std::cout << i + 1 << (task.value("done", false) ? " [x] " : " [ ] ") << task.value("title", "") << '\n';
+            std::cout << std::format("{} [{}] {}\n", i + 1, task.value("done", false) ? 'x' : ' ',
+                                     task.value("title", ""));
         }
         std::cout.flush();
     }
@@ -123,12 +125,12 @@ private:
     }
 
     void change(const std::string &number, const std::string &field, bool value) {
-        store_.execute("UPDATE tasks SET " + field + " = :value WHERE _id = :id",
+        store_.execute(std::format("UPDATE tasks SET {} = :value WHERE _id = :id", field),
                        {{"value", value}, {"id", id_of(number)}});
     }
 
     nlohmann::json id_of(const std::string &number) {
-        const std::lock_guard<std::mutex> lock(mutex_);
+        const std::lock_guard lock(mutex_);
         for (std::size_t i = 0; i < shown_.size(); i++) {
             if (std::to_string(i + 1) == number) {
                 return shown_[i].value().at("_id");

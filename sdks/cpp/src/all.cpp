@@ -1,4 +1,5 @@
 // The whole SDK as one translation unit. Each separate one would spend seconds on the templates of nlohmann::json.
+// Apps may compile this file with their own options, so it keeps to C++11, as the headers do.
 
 #include "ibid/json.h"
 

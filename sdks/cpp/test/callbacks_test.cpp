@@ -31,7 +31,7 @@ struct CapturedLog {
     ~CapturedLog() { Logger::set_custom_log_cb(nullptr); }
 
     void await(const std::string &part) const {
-        while (lines.take().find(part) == std::string::npos) {
+        while (!lines.take().contains(part)) {
         }
     }
 
@@ -103,7 +103,7 @@ TEST_CASE("dropping an observer waits for its callback, and frees its captures")
             std::this_thread::sleep_for(std::chrono::milliseconds(50));
         });
     started.take();
-    CHECK(ditto->get_store().get_observers().count(observer) == 1);
+    CHECK(ditto->get_store().get_observers().contains(observer));
 
     dropping.put(0);
     observer.reset();
@@ -271,9 +271,9 @@ TEST_CASE("an observer that is dropped before its first result is logged, unless
         observe("SELECT * FROM cancelled")->cancel();
         observe("SELECT * FROM forgotten");
         Logger::w("the last line");
-        for (std::string line; line.find("the last line") == std::string::npos; line = log.lines.take()) {
-            CHECK(line.find("FROM cancelled` was dropped") == std::string::npos);
-            is_logged |= line.find("FROM forgotten` was dropped before its first result") != std::string::npos;
+        for (std::string line; !line.contains("the last line"); line = log.lines.take()) {
+            CHECK(!line.contains("FROM cancelled` was dropped"));
+            is_logged |= line.contains("FROM forgotten` was dropped before its first result");
         }
     }
 }
@@ -342,8 +342,8 @@ TEST_CASE("the log has levels, and can be exported") {
     Logger::i("hidden");
     Logger::w("shown");
 
-    for (std::string line; line.find("shown") == std::string::npos; line = log.lines.take()) {
-        CHECK(line.find("hidden") == std::string::npos);
+    for (std::string line; !line.contains("shown"); line = log.lines.take()) {
+        CHECK(!line.contains("hidden"));
     }
     const std::string path = std::filesystem::absolute("log.gz");
     const std::uint64_t size = Logger::export_to_file(path).get();

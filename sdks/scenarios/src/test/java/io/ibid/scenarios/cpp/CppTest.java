@@ -15,15 +15,20 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Reads({"examples/cpp", "dev/bench/native/reads/cpp", ".clang-format"})
 final class CppTest extends ScenarioSuite {
-    private static final List<String> FOLDERS =
-            List.of("sdks/cpp/include", "sdks/cpp/src", "sdks/cpp/test", "examples/cpp", "dev/bench/native/reads/cpp");
+    private static final List<String> FOLDERS = List.of(
+            "sdks/cpp/include",
+            "sdks/cpp/src",
+            "sdks/cpp/package",
+            "sdks/cpp/test",
+            "examples/cpp",
+            "dev/bench/native/reads/cpp");
 
     CppTest() {
         super(new CppSdk());
     }
 
     @Test
-    void the_tests_of_the_sdk_pass_as_cpp20_under_the_sanitizers(@TempDir Path folder) throws Exception {
+    void the_tests_of_the_sdk_pass_as_cpp23_under_the_sanitizers(@TempDir Path folder) throws Exception {
         Programs.requireFile("/usr/include/doctest/doctest.h");
         boolean isLong = Boolean.getBoolean("ibid.long");
         if (isLong) {
@@ -32,7 +37,7 @@ final class CppTest extends ScenarioSuite {
         Path tests = folder.resolve("tests");
         String scope = isLong ? "-DIBID_LONG_TESTS" : "-UIBID_LONG_TESTS";
         CppSdk.compile(
-                new CppSdk().unpacked(), "-std=c++20", scope, sdk.sources().resolve("test/all.cpp"), "-o", tests);
+                new CppSdk().unpacked(), "-std=c++23", scope, sdk.sources().resolve("test/all.cpp"), "-o", tests);
 
         String output = Command.of(tests)
                 .in(folder)
@@ -58,7 +63,7 @@ final class CppTest extends ScenarioSuite {
     void the_sources_pass_the_linter() throws Exception {
         Command lint = Command.of(Programs.require("cppcheck"), "--quiet", "--error-exitcode=1", "--inline-suppr")
                 .arguments("--enable=warning,performance,portability", "--language=c++", "--library=std")
-                .arguments("-I", "sdks/cpp/include", "-D__cplusplus=202002L", "sdks/cpp/src/all.cpp")
+                .arguments("-I", "sdks/cpp/include", "-D__cplusplus=202302L", "sdks/cpp/src/all.cpp")
                 .arguments("sdks/cpp/test/all.cpp", "sdks/cpp/test/driver.cpp", "examples/cpp/tasks.cpp")
                 .in(Checkout.ROOT);
         assertThat(lint.output()).isEmpty();
