@@ -37,6 +37,6 @@ sed "s/@VERSION@/$IBID_VERSION/" package/ibid-cpp.pc > "$root/lib/pkgconfig/ibid
 
 read -ra options <<< "${CXXFLAGS:--O2}"
 "$compiler" -std=c++11 -fPIC -pthread "${options[@]}" -I include -I "$root/include" -isystem "$root/include/ibid-cpp-json" \
-  -c src/all.cpp -o "$IBID_WORK/ibid-cpp.o"
+  -c package/precompiled.cpp -o "$IBID_WORK/ibid-cpp.o"
 "$archiver" rcs "$root/lib/libibid-cpp.a" "$IBID_WORK/ibid-cpp.o"
 write_archive "$name" "$name.tar.gz"

@@ -22,6 +22,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Builds the guide's code and the example in a new folder, from the package. */
 @Tag("long")
@@ -109,9 +111,31 @@ final class CppManualTest {
         }
     }
 
+    /** The app links libstdc++ statically, because this machine's shared one may belong to a newer GCC. */
     @Test
-    void the_guide_runs_with_the_sdk_compiled_from_source_as_cpp17() throws Exception {
-        String options = "set(CMAKE_CXX_STANDARD 17)\nfind_package(nlohmann_json REQUIRED)\n";
+    void a_release_links_with_the_libstdcxx_of_debian_12(@TempDir Path scratch) throws Exception {
+        CppSdk.requireTools();
+        Programs.require("g++-12");
+        sdk.unpackNewPackage(folder.resolve("ibid"), scratch, "");
+        Files.writeString(folder.resolve("app.cpp"), """
+                #include "Ibid.h"
+                #include <iostream>
+                int main() {
+                    std::cout << ditto::Ditto::open()->get_store().execute("SELECT :n AS n", {{"n", 7}}).get_item(0).value();
+                }
+                """);
+        Command.shell("g++-12 -std=c++11 -static-libstdc++ app.cpp $(pkg-config --cflags --libs ibid-cpp) -o app")
+                .in(folder)
+                .with("PKG_CONFIG_PATH", folder.resolve("ibid/lib/pkgconfig"))
+                .output();
+
+        assertThat(command(folder.resolve("app")).output()).contains("{\"n\":7}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {17, 23})
+    void the_guide_runs_with_the_sdk_compiled_from_source(int standard) throws Exception {
+        String options = "set(CMAKE_CXX_STANDARD " + standard + ")\nfind_package(nlohmann_json REQUIRED)\n";
         String project = PROJECT.replace("add_executable", options + "add_executable");
         Files.writeString(
                 folder.resolve("CMakeLists.txt"),

@@ -34,9 +34,8 @@ public final class CppSdk extends Sdk {
         Path driver = folder.resolve("driver");
         if (!Files.exists(driver)) {
             Path scratch = Files.createTempDirectory(output, "scratch-");
-            Path archive = writePackage(scratch);
-            Command.of("tar", "-xzf", archive, "-C", Files.createDirectories(folder), "--strip-components=1")
-                    .output();
+            unpackNewPackage(folder, scratch, OPTIONS + " -Wshadow");
+            // The driver stands for an app in the oldest standard that the SDK serves.
             compile(folder, "-std=c++11", sources().resolve("test/driver.cpp"), "-o", scratch.resolve("driver"));
             Files.move(scratch.resolve("driver"), driver);
             Command.of("rm", "-r", scratch).output();
@@ -48,7 +47,7 @@ public final class CppSdk extends Sdk {
     public DriverProgram fastDriver(Path folder) throws Exception {
         requireTools();
         Path driver = folder.resolve("driver");
-        String script = "c++ -std=c++11 -O1 -pthread -I include src/all.cpp test/driver.cpp -o \"$0\""
+        String script = "c++ -std=c++23 -O1 -pthread -I include src/all.cpp test/driver.cpp -o \"$0\""
                 + " $(pkg-config --cflags --libs ibid)";
         Command.of("sh", "-c", script, driver)
                 .in(sources())
@@ -57,7 +56,7 @@ public final class CppSdk extends Sdk {
         return new DriverProgram(List.of(driver.toString()), NativeLibrary.variables());
     }
 
-    private static void requireTools() {
+    static void requireTools() {
         Programs.require("c++");
         Programs.require("pkg-config");
         Programs.requireFile("/usr/include/nlohmann/json.hpp");
@@ -78,7 +77,8 @@ public final class CppSdk extends Sdk {
                 .output();
     }
 
-    private Path writePackage(Path scratch) throws IOException, InterruptedException {
+    /** Writes the package, and unpacks it into the folder. Empty options for the compiler mean those of a release. */
+    void unpackNewPackage(Path folder, Path scratch, String options) throws IOException, InterruptedException {
         // The library for HotSpot comes without the licences of an archive.
         Path library = Files.createDirectory(scratch.resolve("native"));
         for (String part : List.of("include", "lib")) {
@@ -92,9 +92,11 @@ public final class CppSdk extends Sdk {
                 .with("IBID_NATIVE", library)
                 .with("IBID_OUT", scratch)
                 .with("IBID_WORK", Files.createDirectory(scratch.resolve("work")))
-                .with("CXXFLAGS", OPTIONS + " -Wshadow")
+                .with("CXXFLAGS", options)
                 .output();
-        return scratch.resolve("ibid-cpp-0.0.0-linux-x64.tar.gz");
+        Path archive = scratch.resolve("ibid-cpp-0.0.0-linux-x64.tar.gz");
+        Command.of("tar", "-xzf", archive, "-C", Files.createDirectories(folder), "--strip-components=1")
+                .output();
     }
 
     private String hashOfInputs() throws Exception {
