@@ -64,10 +64,6 @@ updates:
     schedule: { interval: monthly }
     groups:
       cargo: { patterns: ["*"] }
-    ignore:
-      # The lock files hold these back, which spares the tests some 30 crates.
-      - { dependency-name: half }
-      - { dependency-name: idna_adapter }
 
   - package-ecosystem: gomod
     directories: [/dev/bench/native/reads/go, /sdks/go, /sdks/go/tests]

@@ -10,7 +10,7 @@ final class InstallAdvice {
     static String of(String program, SourceTree tree) throws IOException {
         String advice = switch (program) {
             case "weed" -> "weed. Install SeaweedFS: micromamba install --channel conda-forge seaweedfs";
-            case "node26" -> "Node 22. Put it on the PATH: micromamba install --channel conda-forge nodejs=26";
+            case "node26" -> "Node 26. Put it on the PATH: micromamba install --channel conda-forge nodejs=26";
             case "dotnet" -> ".NET 10. Install its SDK, and put dotnet on the PATH";
             case "swift" -> "Swift 6. Install it, or debootstrap and then: sudo sdks/swift/toolchain.sh install";
             case "ziglang" ->
