@@ -114,7 +114,7 @@ class LauncherTest {
         Files.writeString(launcher.resolveSibling("pom.xml"), "  <version>1.2</version>\n");
         Files.createDirectories(launcher.resolveSibling("hosts/wasm"));
         writeScript(jdk.resolve("bin/npm"), "mkdir -p target");
-        writeScript(jdk.resolve("bin/node"), "if [ $1 = --version ]; then echo v22.0.0; else sh $1; fi");
+        writeScript(jdk.resolve("bin/node"), "if [ $1 = --version ]; then echo v26.0.0; else sh $1; fi");
         Path source = launcher.resolveSibling("sdks/js/build.mjs");
         Callable<Ended> build = () -> run(environment, launcher, "--build-for-template", "package", "--npm");
 

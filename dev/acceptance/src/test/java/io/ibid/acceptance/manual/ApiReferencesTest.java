@@ -85,7 +85,7 @@ class ApiReferencesTest {
     void a_failing_tool_fails_the_script_with_its_output(@TempDir Path programs) throws Exception {
         Path go = Files.writeString(
                 programs.resolve("go"),
-                "#!/bin/sh\n[ $1 = version ] && exec echo go1.26\necho no such package >&2\nexit 3\n");
+                "#!/bin/sh\n[ $1 = version ] && exec echo go1.27\necho no such package >&2\nexit 3\n");
         assertThat(go.toFile().setExecutable(true)).isTrue();
 
         Command.Result result =
