@@ -24,6 +24,8 @@ import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.removal.LoginOnDevice;
 import io.ibid.core.removal.SignerRights;
+import io.ibid.core.settings.SyncScope;
+import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Signatory;
@@ -45,6 +47,8 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.machine.SimulatedSignatures;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -643,6 +647,25 @@ class WritePermitTest {
         ann.logIn(crew.grant("ann", CrewLab.rightsOf(CrewLab.PURSER), 86_400_000));
         lab.run(5_000);
         assertThat(total(server, "bob/1")).isEqualTo("6000");
+    }
+
+    @Test
+    void a_forbidden_change_that_a_scope_has_withheld_does_not_leave_with_the_next_user() {
+        SimulatedPeer tablet = crew.tablet("ann", server);
+        crew.sell(server, "bob/1", 6_000);
+        database(tablet).sync().restrictTo(new SyncScopes(new TreeMap<>(Map.of(ORDERS, SyncScope.SMALL_PEERS_ONLY))));
+        lab.write(tablet, t -> Lab.set(t, ORDERS, "bob/1", "note", "free"));
+        lab.write(server, t -> Lab.set(t, ORDERS, "bob/1", "total", 5_000));
+        lab.run(5_000);
+        database(tablet).sync().restrictTo(new SyncScopes(new TreeMap<>()));
+        lab.run(5_000);
+        assertThat(database(tablet).sync().status().undeliveredWork()).isNotEmpty();
+
+        tablet.logIn(crew.grant(PURSER));
+        lab.run(5_000);
+
+        assertThat(Lab.field(server, ORDERS, "bob/1", "note")).doesNotContain("free");
+        assertThat(total(server, "bob/1")).isEqualTo("5000");
     }
 
     // ---- cost, limits and older peers

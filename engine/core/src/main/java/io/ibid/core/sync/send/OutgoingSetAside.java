@@ -150,11 +150,7 @@ final class OutgoingSetAside {
                 if (record == null || (ofOthers.contains(key) && !mayBeMeant(record, unit, now))) {
                     unlisted.add(key);
                 } else {
-                    entries.put(
-                            key,
-                            isOnlyCarried(record, now)
-                                    ? new SetAsideList.Entry(refusal.reason(), SetAsideList.NO_MARK)
-                                    : entry(refusal.reason(), record));
+                    entries.put(key, new SetAsideList.Entry(refusal.reason(), markOfRefused(record, now)));
                     if (mayHaveReplacedRefused(record, unit, now) || ofOthers.contains(key)) {
                         changed.add(key);
                     } else if (refusal.reason() == SetAsideReason.PERMISSION && isLostByServer(key, now)) {
@@ -173,6 +169,15 @@ final class OutgoingSetAside {
                         .filter(refusal -> refusal.reason() == SetAsideReason.CLOCK)
                         .toList());
         return changed;
+    }
+
+    private long markOfRefused(Record record, Published now) {
+        long mark = isOnlyCarried(record, now) ? SetAsideList.NO_MARK : markOf(record);
+        // An acknowledgement passes the commits that a sync scope withholds, so the server may lack an earlier one.
+        long ownCommit = remote.isServer() && now.record(record.key()) != null
+                ? ChangeValue.of(now.image(), record).lastOwnCommit(record)
+                : 0;
+        return ownCommit > 0 && !host.deliveries().isSettled(record, ownCommit) ? Math.min(mark, ownCommit - 1) : mark;
     }
 
     /** Returns whether this peer only passes on what others have signed, so that a refusal holds back no commit of its own. */
@@ -257,7 +262,7 @@ final class OutgoingSetAside {
      * at once.
      */
     void addUnsendable(Record record, SetAsideReason reason) {
-        add(Collections.singletonMap(record.key(), entry(reason, record)), false);
+        add(Collections.singletonMap(record.key(), new SetAsideList.Entry(reason, markOf(record))), false);
         progress.save();
         unsavedDocuments++;
         host.writer().submit(head -> Change.NOTHING, afterSave -> {
@@ -274,9 +279,9 @@ final class OutgoingSetAside {
         return unsavedDocuments > 0;
     }
 
-    private SetAsideList.Entry entry(SetAsideReason reason, Record record) {
+    private long markOf(Record record) {
         long unchangedUpTo = host.recentChanges().history().unchangedUpTo(record.key(), progress.intactUpTo());
-        return new SetAsideList.Entry(reason, Math.min(unchangedUpTo, record.commit() - 1));
+        return Math.min(unchangedUpTo, record.commit() - 1);
     }
 
     private void add(Map<DocumentKey, SetAsideList.Entry> entries, boolean isTruncated) {
