@@ -7,7 +7,7 @@ FROM mambaorg/micromamba:2 AS micromamba
 FROM rust:1.100-bookworm
 SHELL ["/bin/bash", "-c"]
 RUN apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends openjdk-17-jdk-headless procps
-COPY --from=jdk /opt/java/openjdk /usr/lib/jvm/temurin-25
+COPY --from=jdk /opt/java/openjdk /opt/java
 COPY --from=maven /usr/share/maven /opt/maven
 COPY --from=go /usr/local/go /opt/go
 COPY --from=micromamba /bin/micromamba /usr/local/bin/micromamba
@@ -18,4 +18,4 @@ RUN for tool in cc c++ gcc g++; do printf '#!/bin/sh\nexec /opt/tools/bin/%s --s
 RUN mkdir /opt/gcc-runtime && cp -a /opt/tools/lib/lib{stdc++,gcc_s,asan,ubsan,tsan}.so* /opt/gcc-runtime && echo /opt/gcc-runtime > /etc/ld.so.conf.d/0-gcc.conf && ldconfig
 # The mounted checkout belongs to another user than root.
 RUN git config --system safe.directory '*'
-ENV JAVA_HOME=/usr/lib/jvm/temurin-25 LANG=C.UTF-8 PATH=/usr/local/bin:/opt/maven/bin:/opt/go/bin:/opt/tools/bin:$PATH
+ENV JAVA_HOME=/opt/java LANG=C.UTF-8 PATH=/usr/local/bin:/opt/java/bin:/opt/maven/bin:/opt/go/bin:/opt/tools/bin:$PATH
