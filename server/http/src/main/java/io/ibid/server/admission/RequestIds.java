@@ -4,58 +4,52 @@ import static io.ibid.server.threshold.ListenerThreshold.REMEMBERED_REQUEST_IDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The request ids of one database's latest writes in this process, including those in flight. When there are too many, an expired id is dropped, or else the
- * oldest id of the credential that has the most. So a busy credential displaces no recent id of another. Thread-safe.
+ * The request ids of one database's latest writes in this process, and those of the requests in flight. Only an ended
+ * write counts towards the limit. When there are too many, an expired id is dropped, or else the oldest id of the
+ * credential that has the most. So a busy credential displaces no recent id of another. Thread-safe.
  */
 public final class RequestIds {
     /** The age at which an id expires. No client resends a request after so long. */
     private static final long OLD_NS = TimeUnit.MINUTES.toNanos(10);
 
-    /**
-     * When each id arrived, oldest first. Ids are stored as digests, so that a long id takes no more memory than a
-     * short one.
-     */
+    /** When each write ended, oldest first. */
     private final Map<String, SequencedMap<UUID, Long>> byCredential = new HashMap<>();
 
+    private final Set<UUID> inFlight = new HashSet<>();
     private int count;
 
-    /** Adds an id, and returns whether it is new. The caller calls {@link #trim} when its request has ended. */
-    public synchronized boolean add(String credential, String id) {
-        SequencedMap<UUID, Long> ids = byCredential.computeIfAbsent(credential, name -> new LinkedHashMap<>());
-        boolean isNew = ids.putIfAbsent(digest(id), System.nanoTime()) == null;
-        if (isNew) {
-            count++;
-        }
-        return isNew;
-    }
-
-    /** Removes the id of a request that has had no effect, so that the request may be repeated. */
-    public synchronized void remove(String credential, String id) {
-        remove(credential, digest(id));
-    }
-
-    private void remove(String credential, UUID digest) {
+    /** Starts a request, unless its id is known. The caller ends it by {@link #remember} or {@link #forget}. */
+    public synchronized boolean tryBegin(String credential, String id) {
+        UUID digest = digest(credential, id);
         SequencedMap<UUID, Long> ids = byCredential.get(credential);
-        if (ids != null && ids.remove(digest) != null) {
-            count--;
-            if (ids.isEmpty()) {
-                byCredential.remove(credential);
-            }
+        return (ids == null || !ids.containsKey(digest)) && inFlight.add(digest);
+    }
+
+    /** Ends a request that has had no effect, so that it may be repeated. */
+    public synchronized void forget(String credential, String id) {
+        inFlight.remove(digest(credential, id));
+    }
+
+    /** Ends a request that may have written. */
+    public synchronized void remember(String credential, String id) {
+        UUID digest = digest(credential, id);
+        inFlight.remove(digest);
+        byCredential.computeIfAbsent(credential, name -> new LinkedHashMap<>()).put(digest, System.nanoTime());
+        if (REMEMBERED_REQUEST_IDS.isExceededBy(++count)) {
+            dropOne();
         }
     }
 
-    /** Drops one id if there are too many. */
-    public synchronized void trim() {
-        if (!REMEMBERED_REQUEST_IDS.isExceededBy(count)) {
-            return;
-        }
+    private void dropOne() {
         long now = System.nanoTime();
         Map.Entry<String, SequencedMap<UUID, Long>> loser = null;
         for (Map.Entry<String, SequencedMap<UUID, Long>> credential : byCredential.entrySet()) {
@@ -68,16 +62,21 @@ public final class RequestIds {
             }
         }
         if (loser != null) {
-            remove(loser.getKey(), loser.getValue().firstEntry().getKey());
+            loser.getValue().pollFirstEntry();
+            count--;
+            if (loser.getValue().isEmpty()) {
+                byCredential.remove(loser.getKey());
+            }
         }
     }
 
     /** Returns the name under which the store keeps a credential's id. */
     public static String storedName(String credential, String id) {
-        return digest(credential.length() + ":" + credential + id).toString();
+        return digest(credential, id).toString();
     }
 
-    private static UUID digest(String id) {
-        return UUID.nameUUIDFromBytes(id.getBytes(UTF_8));
+    /** A long id takes no more memory than a short one. */
+    private static UUID digest(String credential, String id) {
+        return UUID.nameUUIDFromBytes((credential.length() + ":" + credential + id).getBytes(UTF_8));
     }
 }

@@ -31,7 +31,7 @@ public final class RepeatedRequests implements Filter {
         RequestIds ids = exchange.share().requestIds();
         String credential = exchange.principal().name();
         String storedId = RequestIds.storedName(credential, id);
-        if (isStored(exchange, storedId) || !ids.add(credential, id)) {
+        if (isStored(exchange, storedId) || !ids.tryBegin(credential, id)) {
             throw new Failure(
                             409,
                             "http/repeated-request",
@@ -40,13 +40,17 @@ public final class RepeatedRequests implements Filter {
                     .rejection();
         }
         exchange.storeRequestId(storedId);
-        exchange.onNoEffect(() -> ids.remove(credential, id));
+        exchange.whenEffectIsSettled(() -> {
+            if (exchange.hasNoEffect()) {
+                ids.forget(credential, id);
+            } else {
+                ids.remember(credential, id);
+            }
+        });
         try {
             next.run();
         } finally {
-            if (!exchange.hasNoEffect()) {
-                ids.trim();
-            }
+            exchange.settleEffect();
         }
     }
 

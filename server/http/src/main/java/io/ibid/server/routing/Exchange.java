@@ -62,7 +62,7 @@ public final class Exchange {
     private @Nullable ResponseGuard guard;
     private boolean mayHaveCommitted;
     private boolean hasNoEffect;
-    private Runnable noEffectListener = () -> {};
+    private @Nullable Runnable effectListener;
     private volatile Principal principal = Principal.ANONYMOUS;
     private InetAddress clientAddress;
     private Consumer<Failure> failureListener = failure -> {};
@@ -169,31 +169,36 @@ public final class Exchange {
 
     /** Declares that the request only reads, or was rejected before it ran. Call it before the response. */
     public void reportNoEffect() {
-        if (!hasNoEffect) {
-            hasNoEffect = true;
-            noEffectListener.run();
-        }
+        hasNoEffect = true;
+        settleEffect();
     }
 
     public boolean hasNoEffect() {
         return hasNoEffect;
     }
 
-    /** Sets the listener that {@link #reportNoEffect} runs. */
-    public void onNoEffect(Runnable listener) {
-        noEffectListener = listener;
+    /** Sets the listener that runs once, before the response, when {@link #hasNoEffect} is final. */
+    public void whenEffectIsSettled(Runnable listener) {
+        effectListener = listener;
+    }
+
+    /** Runs that listener, unless it has run. A request that ends without a response needs this call. */
+    public void settleEffect() {
+        Runnable once = effectListener;
+        if (once != null) {
+            effectListener = null;
+            once.run();
+        }
     }
 
     private void checkResponse(int status) {
-
         ResponseGuard once = guard;
         if (once != null) {
             guard = null;
             once.check(status);
         }
-        if (TURNED_AWAY.contains(status) && !mayHaveCommitted) {
-            reportNoEffect();
-        }
+        hasNoEffect |= TURNED_AWAY.contains(status) && !mayHaveCommitted;
+        settleEffect();
     }
 
     /** Returns whether the path begins with the id of a database. */
