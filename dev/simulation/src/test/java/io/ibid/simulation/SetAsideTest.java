@@ -288,6 +288,46 @@ class SetAsideTest extends DegradationFixture {
         });
     }
 
+    @Test
+    void a_withheld_change_that_proves_too_large_is_not_synced() {
+        connect();
+        restrictCars(SyncScope.SMALL_PEERS_ONLY);
+        insertWide(9_000);
+        long withheld = Lab.head(device);
+        mergeThenOpenScope("wide");
+
+        assertThat(synced()).isLessThan(withheld);
+    }
+
+    @Test
+    void a_withheld_change_that_the_only_neighbour_refuses_is_not_synced() {
+        server = lab.peer(false);
+        device = lab.peer(false);
+        lab.start(server, List.of(), CARS);
+        lab.start(device, List.of(server), CARS);
+        restrictCars(SyncScope.BIG_PEER_ONLY);
+        device.jumpClock(YEARS_MS);
+        insert(device, "early");
+        long withheld = Lab.head(device);
+        mergeThenOpenScope("early");
+
+        assertThat(synced()).isLessThan(withheld);
+    }
+
+    private void restrictCars(SyncScope scope) {
+        Lab.process(device).database().sync().restrictTo(new SyncScopes(new TreeMap<>(Map.of("cars", scope))));
+    }
+
+    /** The merge gives the document a later commit than the device's own change has. */
+    private void mergeThenOpenScope(String id) {
+        lab.run(2_000);
+        lab.write(server, t -> Lab.insert(t, "cars", id, "y", 2));
+        lab.run(5_000);
+        assertThat(Lab.field(device, "cars", id, "y")).isEqualTo("2");
+        restrictCars(SyncScope.ALL_PEERS);
+        lab.run(5_000);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_document_that_was_too_large_is_given_up_or_arrives_once_it_has_shrunk(boolean isShrunk) {

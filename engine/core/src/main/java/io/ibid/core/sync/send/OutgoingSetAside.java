@@ -150,7 +150,7 @@ final class OutgoingSetAside {
                 if (record == null || (ofOthers.contains(key) && !mayBeMeant(record, unit, now))) {
                     unlisted.add(key);
                 } else {
-                    entries.put(key, new SetAsideList.Entry(refusal.reason(), markOfRefused(record, now)));
+                    entries.put(key, new SetAsideList.Entry(refusal.reason(), markOf(record, now)));
                     if (mayHaveReplacedRefused(record, unit, now) || ofOthers.contains(key)) {
                         changed.add(key);
                     } else if (refusal.reason() == SetAsideReason.PERMISSION && isLostByServer(key, now)) {
@@ -171,13 +171,25 @@ final class OutgoingSetAside {
         return changed;
     }
 
-    private long markOfRefused(Record record, Published now) {
-        long mark = isOnlyCarried(record, now) ? SetAsideList.NO_MARK : markOf(record);
-        // An acknowledgement passes the commits that a sync scope withholds, so the server may lack an earlier one.
-        long ownCommit = remote.isServer() && now.record(record.key()) != null
-                ? ChangeValue.of(now.image(), record).lastOwnCommit(record)
-                : 0;
-        return ownCommit > 0 && !host.deliveries().isSettled(record, ownCommit) ? Math.min(mark, ownCommit - 1) : mark;
+    /** Returns the last commit that counts as synced although the remote peer cannot get the document. */
+    private long markOf(Record record, Published now) {
+        long unchangedUpTo = host.recentChanges().history().unchangedUpTo(record.key(), progress.intactUpTo());
+        long mark = isOnlyCarried(record, now) ? SetAsideList.NO_MARK : Math.min(unchangedUpTo, record.commit() - 1);
+        long undelivered = undeliveredCommit(record.key(), now);
+        return undelivered > 0 ? Math.min(mark, undelivered - 1) : mark;
+    }
+
+    /**
+     * Returns the commit of this store's change of the stored document, if that change awaits delivery to this remote
+     * peer; else 0. An acknowledgement may have passed it while a sync scope or a subscription withheld it.
+     */
+    private long undeliveredCommit(DocumentKey key, Published now) {
+        Record stored = now.record(key);
+        if (stored == null || !host.deliveries().endsAt(remote.isServer(), key.collection())) {
+            return 0;
+        }
+        long commit = ChangeValue.of(now.image(), stored).lastOwnCommit(stored);
+        return host.deliveries().isSettled(stored, commit) ? 0 : commit;
     }
 
     /** Returns whether this peer only passes on what others have signed, so that a refusal holds back no commit of its own. */
@@ -262,7 +274,9 @@ final class OutgoingSetAside {
      * at once.
      */
     void addUnsendable(Record record, SetAsideReason reason) {
-        add(Collections.singletonMap(record.key(), new SetAsideList.Entry(reason, markOf(record))), false);
+        try (Published now = host.published()) {
+            add(Collections.singletonMap(record.key(), new SetAsideList.Entry(reason, markOf(record, now))), false);
+        }
         progress.save();
         unsavedDocuments++;
         host.writer().submit(head -> Change.NOTHING, afterSave -> {
@@ -277,11 +291,6 @@ final class OutgoingSetAside {
      */
     boolean isSaving() {
         return unsavedDocuments > 0;
-    }
-
-    private long markOf(Record record) {
-        long unchangedUpTo = host.recentChanges().history().unchangedUpTo(record.key(), progress.intactUpTo());
-        return Math.min(unchangedUpTo, record.commit() - 1);
     }
 
     private void add(Map<DocumentKey, SetAsideList.Entry> entries, boolean isTruncated) {
