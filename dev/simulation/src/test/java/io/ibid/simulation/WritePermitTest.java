@@ -650,6 +650,32 @@ class WritePermitTest {
     }
 
     @Test
+    void a_wider_login_returns_an_evicted_change_whose_digest_the_server_has_passed() {
+        SimulatedPeer ann = crew.tablet(crew.grant("ann", CrewLab.rightsOf(PURSER), 86_400_000), server);
+        lab.run(1_000);
+        lab.write(ann, t -> Lab.insert(t, ORDERS, "bob/1", "note", "free"));
+        lab.run(2_000);
+        crew.disconnect(ann, server);
+        lab.write(server, t -> Lab.evict(t, ORDERS, "bob/1"));
+        ann.logIn(crew.grant("ann"));
+        database(ann).sync().intercept(new Interceptor() {
+            @Override
+            public Message inbound(SessionContext session, Message message) {
+                return message instanceof Message.Ping ? new Message.Mode(/* isLazy= */ true) : message;
+            }
+        });
+        crew.connect(ann, server);
+        lab.run(5_000);
+        crew.sell(server, "bob/1", 6_000);
+        assertThat(Lab.field(server, ORDERS, "bob/1", "note")).isEqualTo("nothing");
+
+        ann.logIn(crew.grant("ann", CrewLab.rightsOf(PURSER), 86_400_000));
+        lab.run(5_000);
+
+        assertThat(Lab.field(server, ORDERS, "bob/1", "note")).isEqualTo("free");
+    }
+
+    @Test
     void a_forbidden_change_that_a_scope_has_withheld_does_not_leave_with_the_next_user() {
         SimulatedPeer tablet = crew.tablet("ann", server);
         crew.sell(server, "bob/1", 6_000);

@@ -200,8 +200,8 @@ final class SendStream {
                     base,
                     isDigest,
                     isDigest && !relay.remoteNeedsSignature(record.key()) ? UNSIGNED : encode(offer.signature()));
-            if (record.isTombstone() && relay.isForbidden(record.key())) {
-                onForbiddenDeletion(record);
+            if (relay.isForbidden(record.key())) {
+                onForbiddenChange(record);
             }
         } else if (offer.signed().isEmpty()) {
             onUnsignedChangesWithheld(record.key());
@@ -263,17 +263,18 @@ final class SendStream {
     }
 
     /**
-     * Handles the tombstone of a document that our login may not write. A receiver ignores such a deletion if it lacks
-     * the document, although a neighbour may bring that document later. So the collection gets a tag, by which a wider
-     * login sends the tombstone again. If the document may exist elsewhere, the deletion must also stay undelivered. So
-     * its digest follows, which a server does refuse.
+     * Handles a sent change of a document that our login may not write. A receiver does not refuse every such change:
+     * it ignores the deletion of a document that it lacks, and a server ignores the events that it has evicted. So the
+     * collection gets a tag, by which a wider login sends the change again. If a deleted document may exist elsewhere,
+     * the deletion must also stay undelivered. So its digest follows, which a server does refuse.
      */
-    private void onForbiddenDeletion(Record tombstone) {
-        context.tags().include(tombstone.key().collection());
-        if (context.remote().isServer()
-                && context.setAside().mayBeUndelivered(tombstone)
-                && mayExistElsewhere(tombstone)) {
-            writeDigest(tombstone, tombstone.vv());
+    private void onForbiddenChange(Record record) {
+        context.tags().include(record.key().collection());
+        if (record.isTombstone()
+                && context.remote().isServer()
+                && context.setAside().mayBeUndelivered(record)
+                && mayExistElsewhere(record)) {
+            writeDigest(record, record.vv());
         }
     }
 
