@@ -7,6 +7,8 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Disk;
 import io.ibid.simulation.machine.SimulatedAuthority;
@@ -164,6 +166,33 @@ class LocalInitialDocumentTest {
         lab.run(3_000);
 
         assertThat(Lab.knows(till, PHOTOS, "b/anna")).isFalse();
+    }
+
+    @Test
+    void a_delivered_default_returns_after_a_login_has_mistaken_it_for_a_local_one() {
+        gainAllRights();
+        Value.Struct document =
+                Value.Struct.builder().put("_id", Value.of("b/sent")).build();
+        lab.write(till, t -> t.seed(PHOTOS, document, Typing.FLEXIBLE, id -> true));
+        lab.run(20);
+        assertThat(Lab.knows(server, PHOTOS, "b/sent")).isTrue();
+
+        till.die(true); // the acknowledgement is not saved yet
+        shops.logIn(till, SimulatedAuthority.permit(PHOTOS, "true", Shops.rule("a")));
+        lab.start(till, List.of(), AttachmentLab.ALL_PHOTOS);
+        lab.run(1_000);
+        assertThat(isLocalSeed("b/sent")).isTrue();
+        Lab.process(till).database().sync().connect(server.address());
+        lab.run(5_000);
+
+        assertThat(isLocalSeed("b/sent")).isFalse();
+    }
+
+    private boolean isLocalSeed(String id) {
+        try (Published state = Lab.process(till).database().published()) {
+            return state.record(new DocumentKey(PHOTOS, DocumentId.of(Value.of(id))))
+                    .isLocalSeed();
+        }
     }
 
     @Test

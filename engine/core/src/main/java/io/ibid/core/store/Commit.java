@@ -34,7 +34,7 @@ public final class Commit implements AutoCloseable {
 
     private final SortedSet<String> collections;
     private final boolean evicts;
-    private final List<DocumentKey> behindReleasedCopy;
+    private final List<DocumentKey> evictedInPlace;
     private final List<DocumentKey> repairs;
     private final List<AttachmentId> newReferences;
     private final List<DocumentKey> withManyWriters;
@@ -49,7 +49,7 @@ public final class Commit implements AutoCloseable {
             @Nullable List<Touch> touched,
             SortedSet<String> collections,
             boolean evicts,
-            List<DocumentKey> behindReleasedCopy,
+            List<DocumentKey> evictedInPlace,
             List<DocumentKey> repairs,
             List<AttachmentId> newReferences,
             List<DocumentKey> withManyWriters,
@@ -62,7 +62,7 @@ public final class Commit implements AutoCloseable {
         this.after = after.pin();
         this.touched = touched;
         this.evicts = evicts;
-        this.behindReleasedCopy = behindReleasedCopy;
+        this.evictedInPlace = evictedInPlace;
         this.repairs = repairs;
         this.newReferences = newReferences;
         this.withManyWriters = withManyWriters;
@@ -104,12 +104,11 @@ public final class Commit implements AutoCloseable {
     }
 
     /**
-     * Returns the documents that lack changes of a retained copy which this commit has dropped. That happens when an
-     * evicted id is inserted again, or comes back for another user. These documents are not touched, but they must be
-     * reported to remote peers like evicted ones.
+     * Returns the stored documents that lack a version which this commit has dropped: a retained copy beside a newer
+     * insert, or the version that a local seed replaces. They must be reported to remote peers like evicted ones.
      */
-    public List<DocumentKey> behindReleasedCopy() {
-        return behindReleasedCopy;
+    public List<DocumentKey> evictedInPlace() {
+        return evictedInPlace;
     }
 
     /**

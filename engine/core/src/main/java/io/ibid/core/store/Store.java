@@ -380,7 +380,7 @@ public final class Store implements AutoCloseable {
                 applied.touched(),
                 applied.collections(),
                 applied.evicts(),
-                applied.behindReleasedCopy(),
+                applied.evictedInPlace(),
                 applied.repairs(),
                 applied.newReferences(),
                 applied.withManyWriters(),

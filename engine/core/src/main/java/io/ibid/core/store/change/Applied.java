@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param evictions the number of entries in the table of evicted documents
  * @param evicts whether documents were evicted
- * @param behindReleasedCopy the documents that lack changes of their retained copy, which was dropped
+ * @param evictedInPlace the stored documents that have lost a version which remote peers may know them to have
  * @param touched null if the touched documents must be read back from the change index
  */
 public record Applied(
@@ -29,7 +29,7 @@ public record Applied(
         @Nullable List<Touch> touched,
         SortedSet<String> collections,
         boolean evicts,
-        List<DocumentKey> behindReleasedCopy,
+        List<DocumentKey> evictedInPlace,
         List<DocumentKey> repairs,
         List<AttachmentId> newReferences,
         List<DocumentKey> withManyWriters) {}

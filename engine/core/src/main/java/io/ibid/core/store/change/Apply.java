@@ -93,7 +93,6 @@ public final class Apply {
     /** Has each document once, because the queue of repairs looks for more in the store only after these have filled it. */
     private final Set<DocumentKey> repairs = new LinkedHashSet<>();
 
-    private final List<DocumentKey> behindReleasedCopy = new ArrayList<>();
     private final List<Loss> forks = new ArrayList<>();
     private boolean evicts;
     private boolean hasWarned;
@@ -214,8 +213,8 @@ public final class Apply {
                 feeds.finish(tables.identity().storeId()),
                 !output.hasOverflowed() && !hasDroppedTouches ? touched : null,
                 tables.collections(),
-                evicts,
-                behindReleasedCopy,
+                evicts || !tables.evictedInPlace().isEmpty(),
+                tables.evictedInPlace(),
                 List.copyOf(repairs),
                 tables.newReferences(),
                 tables.withManyWriters());
@@ -322,9 +321,7 @@ public final class Apply {
             removeMergeMark(key);
         } else if (!sent.isAtMost(record.vv())) {
             // A remote peer that has only the copy would otherwise see no reason to send it back.
-            tables.addEviction(collection, key.id());
-            behindReleasedCopy.add(key);
-            evicts = true;
+            tables.evictInPlace(collection, key);
         }
     }
 

@@ -64,6 +64,7 @@ final class TableWriter {
     private final TreeMap<Integer, Long> reaped = new TreeMap<>();
     private final List<AttachmentId> newReferences = new ArrayList<>();
     private final List<DocumentKey> withManyWriters = new ArrayList<>();
+    private final List<DocumentKey> evictedInPlace = new ArrayList<>();
     private Metadata.Identity identity;
     private long evictions;
 
@@ -110,6 +111,10 @@ final class TableWriter {
 
     List<DocumentKey> withManyWriters() {
         return withManyWriters;
+    }
+
+    List<DocumentKey> evictedInPlace() {
+        return evictedInPlace;
     }
 
     /** Each actor takes a byte beside the value, so few vectors need to be read. */
@@ -165,7 +170,12 @@ final class TableWriter {
         }
         expiry(collection, id, before, after);
         count(collection, before == null ? 0 : before.flags(), after.flags());
-        updateEviction(collection, id, before, stub, vv);
+        if (stub != null && before != null && pending.isLocalSeed()) {
+            // A local seed is never sent, so no repair would bring back the version that it replaces.
+            evictInPlace(collection, key, stub);
+        } else {
+            updateEviction(collection, id, before, stub, vv);
+        }
         if (withManyWriters.size() < ManyWriters.LISTED_MAX && hasManyWriters(after, vv)) {
             withManyWriters.add(key);
         }
@@ -249,9 +259,13 @@ final class TableWriter {
     }
 
     /** Lists a stored document as evicted at this commit, so that the next RESUME names it. */
-    void addEviction(int collection, DocumentId id) {
-        Eviction before = base.eviction(collection, id);
-        put(collection, id, before, new Eviction(commit, Eviction.stubOf(before)));
+    void evictInPlace(int collection, DocumentKey key) {
+        evictInPlace(collection, key, Eviction.stubOf(base.eviction(collection, key.id())));
+    }
+
+    private void evictInPlace(int collection, DocumentKey key, Stub stub) {
+        put(collection, key.id(), base.eviction(collection, key.id()), new Eviction(commit, stub));
+        evictedInPlace.add(key);
     }
 
     private void remove(int collection, Record record) {

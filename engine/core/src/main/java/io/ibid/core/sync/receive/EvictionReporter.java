@@ -65,7 +65,7 @@ final class EvictionReporter {
 
     /** Returns the documents that the commit has evicted, at most one more than may be unconfirmed. */
     List<DocumentKey> evictedBy(Commit commit) {
-        List<DocumentKey> evicted = new ArrayList<>(commit.behindReleasedCopy());
+        List<DocumentKey> evicted = new ArrayList<>(commit.evictedInPlace());
         evicted.removeIf(this::isLost);
         for (Touch touch : commit.touched()) {
             if (touch.evicted() && !isLost(touch.key())) {

@@ -57,7 +57,7 @@ final class RecentEvictions {
                     }
                 }
             }
-            commit.behindReleasedCopy().forEach(key -> add(key, commit.id()));
+            commit.evictedInPlace().forEach(key -> add(key, commit.id()));
         }
         head = commit.after().position();
     }

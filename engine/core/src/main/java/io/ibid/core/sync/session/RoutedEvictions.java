@@ -30,7 +30,7 @@ final class RoutedEvictions {
 
     RoutedEvictions(Commit commit, ReaderIndex readers) {
         this.isLarge = commit.isLarge();
-        commit.behindReleasedCopy().forEach(key -> add(key, readers));
+        commit.evictedInPlace().forEach(key -> add(key, readers));
         for (Touch touch : commit.touched()) {
             if (touch.evicted()) {
                 add(touch.key(), readers);
