@@ -62,6 +62,10 @@ record DeviceHistory(List<KnownStore> stores, List<RecordedLogin> logins, long e
                 : Hex.format(Sha256.digest().digest(Cbor.encode(template.source())), 0, TEMPLATE_HASH_BYTES);
     }
 
+    private static Value claimsOf(@Nullable PermissionsTemplate template) {
+        return template == null ? Value.NULL : template.toValue().get("claims");
+    }
+
     DeviceHistory with(LoginOnDevice login) {
         List<KnownStore> known = new ArrayList<>(stores);
         StoreId id = login.store();
@@ -74,11 +78,12 @@ record DeviceHistory(List<KnownStore> stores, List<RecordedLogin> logins, long e
                 Math.max(expiresAtMs, login.grant().expiresAtMs()));
     }
 
-    /** Returns whether the login has the last one's user and template, and a known store. */
+    /** Returns whether the login has the last one's user, template and claims, and a known store. */
     boolean isRenewedBy(LoginOnDevice login) {
         return !logins.isEmpty()
                 && logins.getLast().user.equals(login.grant().userId())
                 && logins.getLast().template.equals(hashOf(login.template()))
+                && logins.getLast().claims.equals(claimsOf(login.template()))
                 && (login.store() == null || store(login.store()) != null);
     }
 
@@ -99,8 +104,7 @@ record DeviceHistory(List<KnownStore> stores, List<RecordedLogin> logins, long e
             aheadMs = last.clockAheadMs == 0 && firstMs == timeMs ? aheadMs : last.clockAheadMs;
         }
         PermissionsTemplate template = login.template();
-        Value claims = template == null ? Value.NULL : template.toValue().get("claims");
-        all.add(new RecordedLogin(user, firstMs, timeMs, aheadMs, hashOf(template), claims));
+        all.add(new RecordedLogin(user, firstMs, timeMs, aheadMs, hashOf(template), claimsOf(template)));
         return all;
     }
 

@@ -125,6 +125,7 @@ final class SessionRights {
         session.fail(FaultCode.STOPPING, "the session restarts with a new login");
     }
 
+    /** A failure needs no response: the server has closed or lost the lead, so this session can commit nothing more. */
     private void recordLogin(RemotePeer peer, @Nullable Membership membership) {
         if (host.config().isServer()) {
             PermissionsTemplate template = membership == null ? null : membership.template();
