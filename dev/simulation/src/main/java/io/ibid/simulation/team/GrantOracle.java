@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks M5: no commit of the server gives a user a right by that user's own forbidden write.
@@ -118,7 +119,10 @@ final class GrantOracle {
         }
     }
 
-    /** Leaves the user's own grants out, and then admits those that the user may write, until no further one is found. */
+    /**
+     * Leaves the user's own grants out, and then admits those that the user may write, until no further one is found. A
+     * user may have used a right before giving it up, so the user's own removals need not count.
+     */
     private void checkGains(Commit commit, Map<DocumentKey, List<Event>> arrived, String user) {
         Map<DocumentKey, List<Event>> suspects = new LinkedHashMap<>(arrived);
         suspects.values().removeIf(events -> !isSuspect(events, user));
@@ -132,10 +136,17 @@ final class GrantOracle {
         MembershipModel before = new MembershipModel(commit.before(), user);
         admit(suspects, before);
         MembershipModel rightful;
+        MembershipModel beforeHandover;
         do {
+            beforeHandover = new MembershipModel(
+                    key -> (suspects.containsKey(key) || isGivenUp(arrived.get(key), user)
+                                    ? commit.before()
+                                    : commit.after())
+                            .record(key),
+                    user);
             rightful = new MembershipModel(
                     key -> (suspects.containsKey(key) ? commit.before() : commit.after()).record(key), user);
-        } while (admit(suspects, rightful));
+        } while (admit(suspects, rightful) || admit(suspects, beforeHandover));
         MembershipModel after = new MembershipModel(commit.after(), user);
         for (DocumentKey key : TeamSchema.OF_COMPANY) {
             if ((after.mayReadAtAllTimes(key) && !rightful.mayRead(key, ClockRange.ALWAYS))
@@ -148,6 +159,10 @@ final class GrantOracle {
                         "commit " + commit.id() + " gives " + user + " " + TeamSchema.name(key) + " by " + causes);
             }
         }
+    }
+
+    private static boolean isGivenUp(@Nullable List<Event> events, String user) {
+        return events != null && events.stream().allMatch(event -> !event.canGrant() && event.author().equals(user));
     }
 
     private boolean isAttributed(Event event) {

@@ -344,6 +344,38 @@ class TeamExemptionTest {
         assertReports("M5");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"bob", ANN})
+    void a_self_grant_may_rest_on_a_team_only_if_its_author_leaves_that_team_himself(String remover) {
+        DocumentKey bobInTeam = TeamSchema.staff("red", "bob");
+        start(OptionalCapabilities.ALL);
+        writeAsBackend(t -> TeamEdits.enrol(t, TeamSchema.staff("red", ANN)));
+        writeAsBackend(t -> TeamEdits.enrol(t, bobInTeam));
+        run(5);
+
+        write(t -> {
+            TeamEdits.enrol(t, TeamSchema.member(JOB, "red"));
+            attribute(t, TeamSchema.member(JOB, "red"), ANN, /* canGrant= */ true);
+            TeamEdits.enrol(t, TeamSchema.member(JOB, "bob"));
+            attribute(t, TeamSchema.member(JOB, "bob"), "bob", /* canGrant= */ true);
+            t.delete(bobInTeam.collection(), bobInTeam.id());
+            attribute(t, bobInTeam, remover, /* canGrant= */ false);
+        });
+
+        assertThat(checks.counts()).containsKey("M5 own grants");
+        if (remover.equals(ANN)) {
+            assertReports("M5");
+        } else {
+            checks.throwFirst();
+        }
+    }
+
+    private void attribute(Transaction transaction, DocumentKey key, String author, boolean canGrant) {
+        fleet.server()
+                .grants()
+                .onWritten(device.address(), transaction.base().storeId(), author, key, transaction.dotOf(key), canGrant);
+    }
+
     @Test
     void a_write_just_after_a_change_of_user_is_of_unknown_author_only_without_its_mark() {
         KnownAuthors authors = fleet.server().authors();
