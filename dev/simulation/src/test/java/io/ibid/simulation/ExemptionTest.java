@@ -12,12 +12,18 @@ import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.settings.SyncScope;
+import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.sync.subscription.Priority;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.disk.Destruction;
+import io.ibid.simulation.disk.Inspection;
 import io.ibid.simulation.machine.Disk;
+import io.ibid.simulation.machine.FileDisk;
 import io.ibid.simulation.machine.RunTuning;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.population.Rights;
@@ -25,10 +31,14 @@ import io.ibid.simulation.population.SimulatedQuery;
 import io.ibid.simulation.population.User;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -38,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExemptionTest {
     private static final String FIRST = "t0-1";
     private static final String SECOND = "t0-2";
+    private static final String FORBIDDEN = "t2-1";
     private static final SimulatedQuery OPEN = new SimulatedQuery("questions", 0, SimulatedQuery.Form.MUTABLE);
     private static final User ANN = new User("ann", Rights.NORTH);
     private static final User BEN = new User("ben", Rights.NORTH);
@@ -486,6 +497,165 @@ class ExemptionTest {
 
         run.runUntil(() -> Lab.process(device).hasAppliedLogin());
         assertViolates("I18", run.shop::inspect);
+    }
+
+    // ---- custody
+
+    /** Runs the steps on a device that carries no copies, so that its evictions discard a colleague's writes. */
+    private void withoutCustody(Runnable steps) {
+        RunTuning.run(Ablation.NO_CUSTODY, () -> {
+            steps.run();
+            return run;
+        });
+    }
+
+    /** Lets the device receive both questions from a colleague, while it has no connection to its server. */
+    private void receiveOffline() {
+        connect(3);
+        SimulatedPeer colleague = run.add(BOTH);
+        run.shop.loggedIn(device.number(), ANN);
+        run.disconnect(device);
+        run.ask(colleague, FIRST);
+        run.ask(colleague, SECOND);
+        colleague.die(/* isPowerCut= */ true);
+    }
+
+    private void scopeQuestions(SyncScope scope) {
+        run.restrict(device, new SyncScopes(new TreeMap<>(Map.of("questions", scope))));
+    }
+
+    @Test
+    void only_a_scope_that_excludes_servers_ends_custody() {
+        withoutCustody(() -> {
+            receiveOffline();
+            scopeQuestions(SyncScope.SMALL_PEERS_ONLY);
+            run.evict(device, FIRST);
+
+            receiveOffline();
+            scopeQuestions(SyncScope.BIG_PEER_ONLY);
+            assertViolates("I15", () -> run.evict(device, FIRST));
+        });
+    }
+
+    @Test
+    void a_scope_ends_no_custody_of_another_collection() {
+        withoutCustody(() -> {
+            receiveOffline();
+            run.restrict(device, local("answers"));
+            assertViolates("I15", () -> run.evict(device, FIRST));
+        });
+    }
+
+    /** The device edits both questions under a login that may only read, and the server refuses that work. */
+    private void editAndBeRefused() {
+        receiveOffline();
+        Permissions readOnly = Permissions.parse("{\"read\": {\"everything\": true}}");
+        device.logIn(new Grant(ANN.name(), readOnly, Value.Struct.EMPTY, false, 1, Grant.NEVER));
+        run.runUntil(() -> Lab.process(device).hasAppliedLogin());
+        run.ask(device, FIRST);
+        run.ask(device, SECOND);
+        run.reconnect(device);
+        assertThat(Shops.notSynced(device))
+                .containsExactly(FIRST + " permissionDenied", SECOND + " permissionDenied");
+    }
+
+    private void giveUp(String id) {
+        run.shop.gaveUp(device.number(), ANN.name(), question(id));
+        run.write(device, t -> Lab.giveUp(t, "questions", id));
+    }
+
+    @Test
+    void giving_refused_work_up_ends_the_custody_of_only_that_document() {
+        editAndBeRefused();
+        giveUp(FIRST);
+        assertThat(Lab.knows(device, "questions", FIRST)).isFalse();
+
+        assertViolates("I15", () -> run.write(device, t -> Lab.giveUp(t, "questions", SECOND)));
+    }
+
+    @Test
+    void giving_up_work_that_no_server_has_refused_ends_no_custody() {
+        withoutCustody(() -> {
+            receiveOffline();
+            run.ask(device, FIRST);
+            assertViolates("I15", () -> giveUp(FIRST));
+        });
+    }
+
+    // ---- lost users
+
+    /** Damages both manifests of another device, and perhaps the spare copy of its users. */
+    private static Destruction destruction(boolean losesUsers) {
+        Lab lab = new Lab();
+        SimulatedPeer other = lab.peer(false);
+        other.useFiles(new Inspection());
+        other.logIn(new Grant(ANN.name(), Permissions.ALL, Value.Struct.EMPTY, false, 1, Grant.NEVER));
+        lab.start(other, List.of());
+        lab.write(other, t -> Lab.insert(t, "questions", FIRST, "at", 0));
+        lab.run(1_000);
+        other.die(false);
+        List<String> damaged =
+                losesUsers ? List.of("manifest-a", "manifest-b", "names") : List.of("manifest-a", "manifest-b");
+        damaged.forEach(name -> Objects.requireNonNull(other.files()).damage(name, FileDisk.Damage.GARBAGE_SECTOR));
+        lab.start(other, List.of());
+        return Objects.requireNonNull(other.files()).takeDestruction();
+    }
+
+    /** Tells the oracles of damage that has destroyed no document, and for which the device lists this one. */
+    private void damage(boolean losesUsers, String listed) {
+        Loss loss = new Loss(Loss.DAMAGED, "planted").withDocument(question(listed));
+        Lab.process(device).database().losses().add(List.of(loss), failure -> {});
+        run.lab.run(100);
+        run.inspect(device, state -> run.oracle.damaged(device.number(), state, key -> false, false));
+        run.shop.damaged(device.number(), destruction(losesUsers));
+    }
+
+    /** Ann's write counts as synced, because a scope of which the oracles know nothing withholds it. */
+    private void annIsWithheld() {
+        connect(2);
+        run.shop.loggedIn(device.number(), ANN);
+        device.logIn(new Grant(ANN.name(), Permissions.ALL, Value.Struct.EMPTY, false, 1, Grant.NEVER));
+        run.runUntil(() -> Lab.process(device).hasAppliedLogin());
+        Lab.process(device).restrictTo(local("questions"));
+        run.ask(device, FIRST);
+    }
+
+    @Test
+    void lost_users_exempt_only_the_earlier_writes_from_a_true_sync_status() {
+        annIsWithheld();
+        damage(/* losesUsers= */ true, FIRST);
+        run.shop.inspect();
+
+        run.ask(device, FIRST);
+        assertViolates("I17", run.shop::inspect);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, " + FIRST, "true, " + SECOND})
+    void a_false_sync_status_needs_both_lost_users_and_a_listed_loss(boolean losesUsers, String listed) {
+        annIsWithheld();
+        damage(losesUsers, listed);
+        assertViolates("I17", run.shop::inspect);
+    }
+
+    @Test
+    void lost_users_exempt_only_the_earlier_writes_from_their_authors_rights() {
+        annIsOffline();
+        run.ask(device, FORBIDDEN);
+        damage(/* losesUsers= */ true, FORBIDDEN);
+        run.reconnect(device);
+        assertThat(Lab.knows(server, "questions", FORBIDDEN)).isTrue();
+
+        assertViolates("I18", () -> run.ask(device, FORBIDDEN));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, " + FORBIDDEN, "true, " + SECOND})
+    void a_forbidden_delivery_needs_both_lost_users_and_a_listed_loss(boolean losesUsers, String listed) {
+        annIsOffline();
+        run.ask(device, FORBIDDEN);
+        damage(losesUsers, listed);
+        assertViolates("I18", () -> run.reconnect(device));
     }
 
     // ---- delivery in shops

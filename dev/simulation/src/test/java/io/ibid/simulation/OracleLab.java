@@ -195,6 +195,12 @@ final class OracleLab {
         lab.network.cut(other, peer.address());
     }
 
+    /** Ends {@link #disconnect}, and gives the peers time to sync. */
+    void reconnect(SimulatedPeer peer) {
+        lab.network.heal(peer.address(), lab.peers.get(peer.number() - 1).address());
+        lab.run(60_000);
+    }
+
     static SyncScopes local(String... collections) {
         Map<String, SyncScope> scopes = new TreeMap<>();
         List.of(collections).forEach(collection -> scopes.put(collection, SyncScope.LOCAL_PEER_ONLY));
