@@ -210,6 +210,23 @@ class CustodyTest {
     }
 
     @Test
+    void a_carried_sale_keeps_no_photo_that_was_not_fetched() {
+        Blob photo = fixture.photos.share(bob, "f1/p", AttachmentLab.bytes(5_000));
+        sell(sales(1), 1);
+        evict(List.of("f1/p"));
+        lab.run(60_000);
+        assertThat(carried()).containsExactly("f1/p");
+        assertThat(AttachmentLab.read(ann, photo.id())).isNull();
+        bob.die(/* isPowerCut= */ true);
+
+        land();
+
+        assertDelivered(List.of("f1/p"));
+        assertThat(database().sync().status().undeliveredWork()).isEmpty();
+        assertThat(database().losses().rows()).isEmpty();
+    }
+
+    @Test
     void a_sale_rewritten_after_its_eviction_arrives_with_both_changes() {
         sellAndBreak(sales(1));
         lab.write(ann, t -> {

@@ -5,6 +5,7 @@ import static io.ibid.simulation.CrewLab.database;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.change.Issuer;
 import io.ibid.core.store.decision.FeedWork;
 import io.ibid.core.store.image.FeedDefinition;
@@ -12,6 +13,7 @@ import io.ibid.core.store.image.FeedSet;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,6 +76,18 @@ class FeedAuthorsTest {
     void a_writer_that_carries_a_change_has_only_relayed_it() {
         crew.sell(crew.tablet("bob", crew.tablet("ann", server)), "shared/1", 6_000);
         assertThat(authors()).containsExactly("ann relayed");
+    }
+
+    @Test
+    void an_upstream_sees_a_sale_behind_a_regional_server_only_as_relayed() {
+        SimulatedPeer regional = lab.peer(false);
+        regional.isRegional = true;
+        regional.logIn(crew.grant("north", Permissions.ALL, 86_400_000));
+        lab.start(regional, List.of(server));
+        SimulatedAuthority.signVersionsOf(database(regional));
+        crew.sell(crew.tablet("bob", regional), "bob/1", 6_000);
+        crew.sell(crew.tablet("cat", crew.tablet("ann", regional)), "cat/1", 5_000);
+        assertThat(authors()).containsExactly("north relayed", "north relayed");
     }
 
     @Test

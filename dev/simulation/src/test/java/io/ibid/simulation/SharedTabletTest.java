@@ -235,6 +235,23 @@ class SharedTabletTest {
     }
 
     @Test
+    void what_a_narrower_login_has_evicted_returns_only_with_a_connection() {
+        Grant ann = crew.grant("ann");
+        SimulatedPeer tablet = crew.tablet(ann, server);
+        crew.sell(server, "bob/1", 6_000);
+        crew.disconnect(tablet, server);
+        assertThat(total(tablet, "bob/1")).isEqualTo("6000");
+
+        logInStranger(tablet);
+        logIn(tablet, ann);
+        lab.run(60_000);
+        assertThat(total(tablet, "bob/1")).isEqualTo("nothing");
+
+        crew.connect(tablet, server);
+        assertThat(total(tablet, "bob/1")).isEqualTo("6000");
+    }
+
+    @Test
     void the_former_users_photo_arrives_with_the_order() {
         SimulatedPeer tablet = crew.tablet("ann");
         Blob photo = crew.shops.attachments.add(tablet, bytes(50_000));
