@@ -253,6 +253,27 @@ class SelfGrantTest {
         assertBobIsRemoved();
     }
 
+    /** The backup lacks the grant by which Cat has made Bob an admin again. Only his upsert may be undone. */
+    @ParameterizedTest
+    @CsvSource({"ann, true", "ann, false", "bob, true", "bob, false"})
+    void a_removal_beats_a_concurrent_upsert_at_a_restored_server(String late, boolean isNoticed) {
+        SimulatedPeer ann = chat.start(chat.lab.peer(false), "ann", server);
+        chat.write(server, DELETE_BOB);
+        PowerCutStorage backup = server.disk().copy(1);
+        chat.write(cat, ADD_BOB);
+        server.die(/* isPowerCut= */ false);
+        server.restore(backup, isNoticed);
+        chat.lab.start(server, List.of());
+
+        chat.without(late.equals("ann") ? ann : bob, () -> {
+            chat.write(ann, DELETE_BOB);
+            chat.write(bob, ADD_BOB);
+            chat.lab.run(30_000);
+        });
+
+        assertBobIsRemoved();
+    }
+
     @Test
     void a_second_self_grant_that_has_not_seen_the_undo_is_undone_too() {
         chat.write(server, set("ended = 5"));
