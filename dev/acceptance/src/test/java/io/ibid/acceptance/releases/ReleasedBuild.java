@@ -10,9 +10,6 @@ import java.util.stream.Stream;
 
 /** The command line of a release. */
 public enum ReleasedBuild {
-    /** Only writes the state of a connector, which has no fixture of this release. */
-    V0_4_0("0.4.0", "1969dfc2a"),
-
     V0_6_0("0.6.0", "1c14604e6");
 
     private final String version;
