@@ -263,6 +263,15 @@ class UndeliveredWorkTest {
     }
 
     @Test
+    void a_failed_wait_names_the_earliest_refused_work() {
+        annIsOffline(Permissions.ALL);
+        long first = put("b/2", "refused");
+        put("b/1", "refused later");
+        logIn("ann", Shops.of("a"));
+        assertFails(first, "b/2 in photos is refused");
+    }
+
+    @Test
     void a_wait_outlasts_a_refusal_that_a_new_login_may_end() {
         annIsOffline(READ_ONLY);
         long refused = put("a/1", "changed");

@@ -50,8 +50,11 @@ public final class CommitOutcomes {
         }
     }
 
-    /** @param mark the last commit that the remote peer has in spite of the refusal */
-    private record StandingRefusal(DocumentKey document, SetAsideReason reason, long mark) {}
+    /**
+     * @param mark the last commit that the remote peer has in spite of the refusal
+     * @param commit the last one of the refused work
+     */
+    private record StandingRefusal(DocumentKey document, SetAsideReason reason, long mark, long commit) {}
 
     private static final Outcome WAITING = new Outcome.Waiting();
 
@@ -219,10 +222,11 @@ public final class CommitOutcomes {
                 Suspension suspension = now.retained().suspension(now.retained().presentUser(), key);
                 long mark =
                         Math.min(listed.getValue().mark(), suspension == null ? Long.MAX_VALUE : suspension.after());
-                standing.add(new StandingRefusal(key, reason, mark));
+                long commit = suspension == null ? work.commit() : suspension.upTo();
+                standing.add(new StandingRefusal(key, reason, mark, commit));
             }
         }
-        standing.sort(Comparator.comparingLong(StandingRefusal::mark));
+        standing.sort(Comparator.comparingLong(StandingRefusal::mark).thenComparingLong(StandingRefusal::commit));
         return standing;
     }
 
