@@ -96,6 +96,33 @@ class FollowedSetsTest {
                 .count();
     }
 
+    private String stateOf(String query) {
+        return ((Value.Text) Lab.row(device, "sync_subscriptions", query.replaceFirst("FROM (\\w+)$", "FROM `$1`"))
+                        .get("state"))
+                .value();
+    }
+
+    @Test
+    void a_subscription_is_complete_after_a_gain_only_with_the_gained_documents() {
+        create(0, 1, 1);
+        connect(ALL_PHOTOS, 2_000);
+        assertThat(stateOf(ALL_PHOTOS)).isEqualTo("complete");
+
+        create(1, 200, 2_000);
+        int msInTransfer = 0;
+        while (held(device, 0, 200) < 200) {
+            if (Lab.process(device).rights().mayRead(PHOTOS, DocumentId.of(Value.of(id(1))))) {
+                assertThat(List.of(stateOf(ALL_PHOTOS), stateOf(NEWS))).containsExactly("syncing", "complete");
+                msInTransfer++;
+            }
+            lab.run(1);
+        }
+        lab.run(100);
+
+        assertThat(msInTransfer).isPositive();
+        assertThat(stateOf(ALL_PHOTOS)).isEqualTo("complete");
+    }
+
     @AfterEach
     void no_change_of_rights_has_ended_a_session() {
         assertThat(lab.errors()).allMatch(error -> error.startsWith("STOPPING"));

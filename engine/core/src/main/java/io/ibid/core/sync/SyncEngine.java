@@ -334,7 +334,7 @@ public final class SyncEngine {
         host.access().setOwnPermissions(own);
         if (host.access().login().sets() != null) {
             allSessions().forEach(session -> session.onOwnRightsChanged(before));
-            status.scheduleRefresh();
+            status.refresh(); // at once, or the app would see a new right while its subscriptions count as complete
         }
     }
 

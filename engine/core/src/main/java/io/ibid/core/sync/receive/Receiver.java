@@ -329,6 +329,9 @@ public final class Receiver {
      */
     private void onUnitApplied() {
         progress.onUnitApplied();
+        if (sets != null) {
+            sets.onUnitApplied();
+        }
         if (scheduler.isActive()
                 && lanes.backfills().stream().allMatch(lane -> lane.priority().isWaiting())) {
             precedence.leave(); // the remaining backfills have not begun, and may wait for another sender
@@ -445,7 +448,10 @@ public final class Receiver {
 
     /** See {@link ReceiveProgress#completed}. Before RESUME_OK, the token of a restored sender still looks valid. */
     public CompletedPosition completed() {
-        return resumption.isStreaming() ? progress.completed() : CompletedPosition.NONE;
+        CompletedPosition completed = resumption.isStreaming() ? progress.completed() : CompletedPosition.NONE;
+        return sets == null
+                ? completed
+                : new CompletedPosition(completed.commit(), sets.withoutGains(completed.queries()));
     }
 
     /** Returns how many documents arrived in this session after a change that depends on them. */

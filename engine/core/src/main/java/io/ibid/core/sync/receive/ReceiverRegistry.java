@@ -209,8 +209,7 @@ public final class ReceiverRegistry {
 
     /** No backfill needs the documents that this peer's sets no longer cover, because a gain brings them whole. */
     private static boolean evictsOnlyLost(Commit commit, Access access) {
-        if (access.login().sets() == null
-                || commit.evictedInPlace().stream().anyMatch(access::mayReceive)) {
+        if (access.login().sets() == null || commit.evictedInPlace().stream().anyMatch(access::mayReceive)) {
             return false;
         }
         for (Touch touch : commit.touched()) {

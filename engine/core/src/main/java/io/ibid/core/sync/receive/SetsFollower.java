@@ -2,9 +2,11 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.auth.HeldSets;
 import io.ibid.core.auth.LoginSets;
+import io.ibid.core.auth.Rules;
 import io.ibid.core.auth.SetMembers;
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.sync.peer.OwnSets;
+import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -18,8 +20,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +68,9 @@ final class SetsFollower {
 
     /** The own sets with the parts of the server's that have arrived. The next session continues with them. */
     private SetMembers draft = SetMembers.EMPTY;
+
+    /** The gained values whose documents the server has begun to send, and that no applied unit has brought yet. */
+    private SetMembers inTransfer = SetMembers.EMPTY;
 
     /** The hash of the credential that the server would issue; null until it has stated one. */
     private MerkleSet.@Nullable Hash offeredCredential;
@@ -203,6 +210,9 @@ final class SetsFollower {
         SetMembers pending = page.epoch() == own.held().epoch()
                 ? following.pending.minus(lost).plus(gained)
                 : SetMembers.EMPTY;
+        if (page.epoch() != own.held().epoch()) {
+            inTransfer = inTransfer.plus(following.pending).plus(gained);
+        }
         draft = draft.minus(lost).plus(gained);
         SetsStep.State result = page.result();
         if (result == null) {
@@ -220,6 +230,28 @@ final class SetsFollower {
         offeredCredential = state.credential();
         own.update(next);
         refreshCredentialIfOutdated();
+    }
+
+    /** A server starts no new epoch between a CUT and its response, so the unit has the documents of all earlier gains. */
+    void onUnitApplied() {
+        if (!inTransfer.isEmpty()) {
+            inTransfer = SetMembers.EMPTY;
+            context.refreshStatus();
+        }
+    }
+
+    /** Omits the queries that may select a gained document which has yet to arrive. */
+    SortedSet<QueryKey> withoutGains(SortedSet<QueryKey> queries) {
+        SetMembers pending = own.held().pending();
+        if (inTransfer.isEmpty() && pending.isEmpty()) {
+            return queries;
+        }
+        Rules read = context.access().ownPermissions().read();
+        SortedSet<QueryKey> rest = new TreeSet<>(queries);
+        rest.removeIf(query -> Stream.of(inTransfer, pending)
+                .anyMatch(
+                        values -> !read.dependingOn(values, query.collection()).isEmpty()));
+        return rest;
     }
 
     /**
