@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,12 +70,14 @@ final class GrantOracle {
             VersionVector before = versionOf(commit.before(), key);
             VersionVector after = versionOf(commit.after(), key);
             List<Event> waiting = inFlight.getOrDefault(key, new ArrayList<>());
-            List<Event> events = waiting.stream()
-                    .filter(event -> after.covers(event.dot()) && !before.covers(event.dot()))
-                    .toList();
+            Predicate<Event> isNew = event -> after.covers(event.dot()) && !before.covers(event.dot());
+            List<Event> events = waiting.stream().filter(isNew).toList();
             waiting.removeAll(events);
             if (!events.isEmpty()) {
-                arrived.put(key, events);
+                // A restored server gets a lost grant of another user together with the writes that build on it.
+                Stream<Event> returned =
+                        committed.getOrDefault(key, List.of()).stream().filter(isNew);
+                arrived.put(key, Stream.concat(returned, events.stream()).toList());
                 if (!areOnlySettlements(after.filter(dot -> !before.covers(dot) && known.add(dot)))) {
                     checkUndo(commit, key, withContested(key, events, before, after));
                 }
@@ -162,7 +165,9 @@ final class GrantOracle {
     }
 
     private static boolean isGivenUp(@Nullable List<Event> events, String user) {
-        return events != null && events.stream().allMatch(event -> !event.canGrant() && event.author().equals(user));
+        return events != null
+                && events.stream()
+                        .allMatch(event -> !event.canGrant() && event.author().equals(user));
     }
 
     private boolean isAttributed(Event event) {

@@ -345,6 +345,35 @@ class TeamExemptionTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_write_that_returns_after_a_restore_excuses_a_self_grant_only_if_it_is_a_grant(boolean isGrant) {
+        DocumentKey key = TeamSchema.member(JOB, "bob");
+        start(OptionalCapabilities.ALL);
+        SimulatedPeer peer = fleet.peers().getFirst();
+        PowerCutStorage backup = peer.disk().copy(1);
+        write(t -> {
+            TeamEdits.enrol(t, key);
+            attribute(t, key, ANN, isGrant);
+        });
+        database().sync().stop();
+        peer.die(/* isPowerCut= */ false);
+        peer.restore(backup, /* isNoticed= */ true);
+        fleet.restored(peer);
+        fleet.start(peer);
+        grant("bob", null, "bob");
+        fleet.server().authors().onSynced(device.address(), database().store().storeId());
+
+        database().sync().start();
+        run(30);
+
+        if (isGrant) {
+            checks.throwFirst();
+        } else {
+            assertReports("M5");
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"bob", ANN})
     void a_self_grant_may_rest_on_a_team_only_if_its_author_leaves_that_team_himself(String remover) {
         DocumentKey bobInTeam = TeamSchema.staff("red", "bob");
@@ -373,7 +402,8 @@ class TeamExemptionTest {
     private void attribute(Transaction transaction, DocumentKey key, String author, boolean canGrant) {
         fleet.server()
                 .grants()
-                .onWritten(device.address(), transaction.base().storeId(), author, key, transaction.dotOf(key), canGrant);
+                .onWritten(
+                        device.address(), transaction.base().storeId(), author, key, transaction.dotOf(key), canGrant);
     }
 
     @Test
