@@ -70,14 +70,19 @@ final class CrewLab {
     SimulatedPeer tablet(Grant grant, SimulatedPeer... dials) {
         SimulatedPeer tablet = lab.peer(false);
         tablet.logIn(grant);
-        lab.start(tablet, List.of(dials), QUERIES);
-        database(tablet).sync().deliveries().expectServer();
+        start(tablet, dials);
         return tablet;
     }
 
     void restart(SimulatedPeer tablet, SimulatedPeer... dials) {
         tablet.die(true);
+        start(tablet, dials);
+    }
+
+    /** A tablet is configured for the server, whether or not it reaches that server. */
+    private void start(SimulatedPeer tablet, SimulatedPeer... dials) {
         lab.start(tablet, List.of(dials), QUERIES);
+        database(tablet).sync().deliveries().expectServer();
     }
 
     static Database database(SimulatedPeer peer) {

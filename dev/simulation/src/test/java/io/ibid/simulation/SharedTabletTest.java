@@ -164,6 +164,24 @@ class SharedTabletTest {
         crew.assertQuiet();
     }
 
+    @Test
+    void the_former_users_delivered_transaction_reaches_a_neighbour_whole() {
+        SimulatedPeer tablet = crew.tablet("bob", server);
+        lab.write(tablet, t -> {
+            Lab.insert(t, ORDERS, "bob/1", "total", 1);
+            Lab.insert(t, ORDERS, "shared/1", "total", 2);
+        });
+        lab.run(2_000);
+        crew.disconnect(tablet, server);
+        logIn(tablet, crew.grant("ann"));
+
+        SimulatedPeer cat = crew.tablet("cat", tablet);
+        lab.run(5_000);
+
+        assertThat(List.of(total(cat, "bob/1"), total(cat, "shared/1"))).containsExactly("1", "2");
+        crew.assertQuiet();
+    }
+
     /** Ann sells and leaves, and a neighbour sends her order back to the next user. */
     private SimulatedPeer tabletWithAnnsReturnedOrder(String nextUser) {
         SimulatedPeer tablet = crew.tablet("ann");

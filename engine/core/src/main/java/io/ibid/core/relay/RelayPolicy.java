@@ -183,9 +183,9 @@ public record RelayPolicy(
         return new Offer(carried.signed, sendsStored && former == null, null, carried.hasLapsed);
     }
 
-    /** Returns the signer of a former user whose stored version a server had acknowledged, and may have lost; else null. */
+    /** Returns the signer of a former user who has written and delivered the stored version; else null. */
     private @Nullable VersionSigner formerAuthorOf(Published snapshot, Record record) {
-        boolean isUnchanged = remoteIsServer && record.commit() <= LoginTable.presentSince(snapshot.image());
+        boolean isUnchanged = record.commit() <= LoginTable.presentSince(snapshot.image());
         String author = isUnchanged ? new LocalAuthors(snapshot.image()).ofStored(record) : null;
         return author == null ? null : formerSigner(record.key(), author);
     }
