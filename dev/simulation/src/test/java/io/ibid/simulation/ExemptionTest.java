@@ -499,6 +499,28 @@ class ExemptionTest {
         assertViolates("I18", run.shop::inspect);
     }
 
+    /** Tells only the oracle of the next user, so that the device still shows Ann's question. */
+    private void leaveQuestionTo(User next, String id, boolean hasPinPad) {
+        annIsOffline();
+        device.logIn(new Grant(ANN.name(), Permissions.ALL, Value.Struct.EMPTY, false, 0, Grant.NEVER));
+        run.runUntil(() -> Lab.process(device).hasAppliedLogin());
+        run.ask(device, id);
+        device.hasPinPad = hasPinPad;
+        run.shop.loggedIn(device.number(), next);
+    }
+
+    @Test
+    void only_a_remembered_user_may_see_a_former_ones_permitted_work() {
+        leaveQuestionTo(BEN, FIRST, /* hasPinPad= */ true);
+        run.shop.inspect();
+
+        leaveQuestionTo(BEN, FIRST, /* hasPinPad= */ false);
+        assertViolates("I18", run.shop::inspect);
+
+        leaveQuestionTo(new User("ben", Rights.BOTH), FORBIDDEN, /* hasPinPad= */ true);
+        assertViolates("I18", run.shop::inspect);
+    }
+
     // ---- custody
 
     /** Runs the steps on a device that carries no copies, so that its evictions discard a colleague's writes. */
@@ -555,8 +577,7 @@ class ExemptionTest {
         run.ask(device, FIRST);
         run.ask(device, SECOND);
         run.reconnect(device);
-        assertThat(Shops.notSynced(device))
-                .containsExactly(FIRST + " permissionDenied", SECOND + " permissionDenied");
+        assertThat(Shops.notSynced(device)).containsExactly(FIRST + " permissionDenied", SECOND + " permissionDenied");
     }
 
     private void giveUp(String id) {

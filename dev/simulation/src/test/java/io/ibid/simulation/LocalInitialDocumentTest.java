@@ -3,6 +3,7 @@ package io.ibid.simulation;
 import static io.ibid.simulation.AttachmentLab.PHOTOS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.query.data.Typing;
@@ -186,6 +187,30 @@ class LocalInitialDocumentTest {
         lab.run(5_000);
 
         assertThat(isLocalSeed("b/sent")).isFalse();
+    }
+
+    @Test
+    void a_default_that_becomes_local_spares_the_photo_of_the_evicted_version() {
+        gainAllRights();
+        Lab.process(till).database().sync().stop();
+        Blob photo = shops.attachments.add(till, AttachmentLab.bytes(5_000));
+        shops.attachments.refer(till, PHOTOS, "b/sale", photo);
+        lab.write(till, t -> Lab.evict(t, PHOTOS, "b/sale"));
+        Value.Struct document = Value.Struct.EMPTY.with("_id", Value.of("b/sale"));
+        lab.write(till, t -> t.seed(PHOTOS, document, Typing.FLEXIBLE, id -> true));
+        shops.logIn(till, SimulatedAuthority.permit(PHOTOS, "true", Shops.rule("a")));
+        lab.run(1_000);
+
+        assertThat(isLocalSeed("b/sale")).isTrue();
+        try (Published state = Lab.process(till).database().published()) {
+            assertThat(Lab.process(till)
+                            .database()
+                            .sync()
+                            .status()
+                            .undelivered()
+                            .list(state))
+                    .anyMatch(work -> photo.id().equals(work.blob()));
+        }
     }
 
     private boolean isLocalSeed(String id) {

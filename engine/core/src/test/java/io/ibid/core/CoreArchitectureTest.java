@@ -103,6 +103,7 @@ class CoreArchitectureTest {
                         "mesh",
                         "query",
                         "redelivery",
+                        "relay",
                         "remote",
                         "revocation",
                         "route",

@@ -149,6 +149,9 @@ public final class SimulatedPeer {
     /** Runs when a store checks or marks its place, as it does while loading. It may throw, as a read there may. */
     public Runnable onStoreLoading = () -> {};
 
+    /** Whether the device remembers its users, who then see each other's undelivered work. */
+    public boolean hasPinPad;
+
     /** Creates an additional interceptor for each process. */
     public Supplier<Interceptor> interceptor = () -> Interceptor.NONE;
 
@@ -570,8 +573,9 @@ public final class SimulatedPeer {
             }
             if (grant != null) {
                 Grant applied = grant;
+                Login login = SimulatedAuthority.loginOf(peerKey(), weakened(applied, applied.permissions()), hasSets);
                 database.setLogin(
-                        SimulatedAuthority.loginOf(peerKey(), weakened(applied, applied.permissions()), hasSets),
+                        hasPinPad ? login.asRemembered() : login,
                         () -> appliedGrant = applied.equals(grant) ? applied : appliedGrant,
                         failure -> loginFailure = failure);
             }

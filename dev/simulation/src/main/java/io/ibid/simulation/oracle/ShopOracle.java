@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  * <li>I16: every acknowledged write reaches the server with its attachments, once its user has a login that permits it.
  * <li>I17: a device reports no write or attachment of its current user as synced that the server lacks.
- * <li>I18: a user's undelivered work is not visible to the next user, and does not leave the device under rights that
- *     its author lacked.
+ * <li>I18: a user's undelivered work is not visible to the next user, unless that one is remembered and may read it.
+ *     It does not leave the device under rights that its author lacked.
  * <li>I21: a write that a restored server has lost comes back, or its device lists the loss.
  * </ul>
  */
@@ -369,13 +369,12 @@ public final class ShopOracle {
         User user = guarantees.user(device);
 
         for (Write write : writes) {
-            if (write.device() == device
-                    && !isOfPresentUser(write)
-                    && isOnlyOnDevice(write)
-                    && oracle.shares().count("I18", isOwed(write))) {
+            if (write.device() == device && !isOfPresentUser(write) && isOnlyOnDevice(write)) {
                 Record record = state.record(write.key);
-                if (record != null
-                        && !cells(record.document().slots(), write.dot()).isEmpty()) {
+                boolean isVisible = record != null
+                        && !cells(record.document().slots(), write.dot()).isEmpty();
+                if (oracle.shares().count("I18", isOwed(write) && !(isVisible && mayBeShown(write, user)))
+                        && isVisible) {
                     throw new Violation("I18", user.name() + " sees " + write + ", which is not delivered");
                 }
             }
@@ -394,6 +393,12 @@ public final class ShopOracle {
                 }
             }
         }
+    }
+
+    private boolean mayBeShown(Write write, User next) {
+        return peers.get(write.device()).hasPinPad
+                && write.wasPermitted
+                && next.rights().mayRead(write.key);
     }
 
     private boolean isOfPresentUser(Write write) {

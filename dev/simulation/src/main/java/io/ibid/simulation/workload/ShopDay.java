@@ -106,9 +106,10 @@ public final class ShopDay {
         simulation.peers().forEach(peer -> peer.requiresLogins = true);
         server().logIn(Grant.SERVER);
         for (SimulatedPeer device : devices()) {
+            device.hasPinPad = SimulatedPinPad.isOn(device);
             SimulatedApp app = new SimulatedApp(
                     random.split(),
-                    SimulatedPinPad.isOn(device),
+                    device.hasPinPad,
                     grant -> onLogin(device, userOf(grant)),
                     grant -> issue(device, userOf(grant), random.nextBoolean()));
             apps.put(device.number(), app);

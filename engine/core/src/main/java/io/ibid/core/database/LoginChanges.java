@@ -9,6 +9,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.error.RetriedOnFullHeap;
 import io.ibid.core.redelivery.Trimming;
+import io.ibid.core.relay.FormerWork;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Decision;
@@ -89,7 +90,8 @@ final class LoginChanges {
     private record Rights(
             @Nullable String userId,
             Permissions credential,
-            @Nullable UserSets sets) {
+            @Nullable UserSets sets,
+            boolean isRemembered) {
         boolean isRenewedBy(Rights next) {
             return Objects.equals(userId, next.userId)
                     && Objects.equals(sets, next.sets)
@@ -137,7 +139,7 @@ final class LoginChanges {
         // A regional server holds the work of its devices, under whatever name it logs in.
         String userId = isServer ? "" : login.grant().userId();
         Rights rights = new Rights(
-                login.equals(Login.NONE) ? null : userId, login.grant().permissions(), sets);
+                login.equals(Login.NONE) ? null : userId, login.grant().permissions(), sets, login.isRemembered());
         if ((newest == null || !newest.isRenewedBy(rights)) && !login.grant().isServer()) {
             newest = rights;
             enqueue(rights, Kind.LOGIN);
@@ -268,12 +270,13 @@ final class LoginChanges {
             deliveries.expectRemotePeer();
             LoginDecision login = decisionFor(rights);
             boolean hasSynced = !database.sync().peers().all().isEmpty();
-            submitWithSets(
-                    rights, (head, sets) -> login.switchUser(head, hasSynced, next.lastCommitMax.get(), sets), () -> {
-                        database.taskRecovery().guard(database.sync().peers()::dropGoneDocuments);
-                        updateAdmission();
-                        evictForbidden(rights, login);
-                    });
+            BiFunction<Head, SetsUpdate, Change> step = (head, sets) ->
+                    login.switchUser(head, hasSynced, next.lastCommitMax.get(), sets, rights.isRemembered);
+            submitWithSets(rights, step, () -> {
+                database.taskRecovery().guard(database.sync().peers()::dropGoneDocuments);
+                updateAdmission();
+                evictForbidden(rights, login);
+            });
         } else {
             LoginDecision login = decisionFor(rights);
             submitWithSets(rights, login::updateSets, () -> evictForbidden(rights, login));
@@ -387,9 +390,30 @@ final class LoginChanges {
             if (decided instanceof Decided.Committed) {
                 restore(restore);
             } else {
-                finish();
+                showFormerWork(database.sync().access().formerWork());
             }
         });
+    }
+
+    private void showFormerWork(@Nullable FormerWork work) {
+        Decision step;
+        try (Published now = database.published()) {
+            step = work != null && hasOnlyPassesOf(queue.element().rights) ? work.nextStep(now) : null;
+        } catch (IbidException unreadable) {
+            postponeFormerWork(unreadable);
+            return;
+        }
+        if (step == null) {
+            finish();
+        } else {
+            submit(step, decided -> showFormerWork(work), this::postponeFormerWork);
+        }
+    }
+
+    /** Sessions wait for the pass, and on a full disk only a delivery may free the space. So the pass does not retry. */
+    private void postponeFormerWork(Throwable cause) {
+        log.warn("The work of former users stays hidden until its delivery or the next login: {}", cause.getMessage());
+        finish();
     }
 
     private boolean hasOnlyPassesOf(Rights rights) {
@@ -440,10 +464,14 @@ final class LoginChanges {
     }
 
     private void submit(Decision step, Consumer<Decided> next) {
+        submit(step, next, this::retryLater);
+    }
+
+    private void submit(Decision step, Consumer<Decided> next, Consumer<Throwable> onFailure) {
         database.writer().submit(step, decided -> {
             try {
                 if (decided instanceof Decided.Failed(Throwable cause)) {
-                    retryLater(cause);
+                    onFailure.accept(cause);
                 } else {
                     next.accept(decided);
                 }

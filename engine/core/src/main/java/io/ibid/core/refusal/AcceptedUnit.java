@@ -25,24 +25,7 @@ record AcceptedUnit(StoreId sender, DocumentKey key, Delta delta, String userId,
         implements IncomingUnit, Reception, UnitAuthors {
     @Override
     public Deltas open() {
-        return new Deltas() {
-            private boolean isRead;
-
-            @Override
-            public @Nullable Staged next() {
-                Staged next = isRead ? null : again(0);
-                isRead = true;
-                return next;
-            }
-
-            @Override
-            public Staged again(int position) {
-                return new Staged(key, delta);
-            }
-
-            @Override
-            public void close() {}
-        };
+        return Deltas.of(List.of(new Staged(key, delta)));
     }
 
     @Override

@@ -143,7 +143,7 @@ public final class KnownPermits {
         return VersionSignature.signerIdOf(permit.device(), permit.login().userId());
     }
 
-    /** Returns whether this is a device that may hold other devices' signatures. In a mesh of writers, none does. */
+    /** Returns whether this is a device that may hold signatures of other devices, or of its former users. In a mesh of writers, none does. */
     boolean hasForeign() {
         return hasForeign;
     }
@@ -283,9 +283,7 @@ public final class KnownPermits {
 
     private void markStored(KnownPermit known) {
         known.isStored = true;
-        if (!known.permit.device().equals(self)) {
-            hasForeign = true;
-        }
+        hasForeign = true; // the present login's permits are stored only when it ends
     }
 
     /** The write precedes that of any unit whose entries need the permit. */

@@ -112,7 +112,11 @@ public final class VersionSigner {
             long size = SyncThreshold.SIGNED_BATCH_VERSIONS.cap(2 * requestsSinceBatch);
             List<Record> batch =
                     order == Order.BY_ID ? batchById(snapshot, record, size) : batchByCommit(snapshot, record, size);
-            signed = signBatch(name.apply(snapshot), batch, order);
+            List<Signed> all = signBatch(snapshot, batch);
+            for (int i = 1; i < batch.size(); i++) {
+                remember(new CacheKey(batch.get(i).key(), order), all.get(i));
+            }
+            signed = all.getFirst();
             requestsSinceBatch = 0;
         }
         remember(key, signed);
@@ -121,8 +125,14 @@ public final class VersionSigner {
 
     /** Signs a hidden copy, which no batch has. */
     VersionSignature signCopy(Published snapshot, Record copy) {
-        Signed signed = signBatch(name.apply(snapshot), List.of(copy), Order.BY_COMMIT);
-        return new VersionSignature(signed.batch.proof(signed.leaf), signed.removals);
+        return signCopies(snapshot, List.of(copy)).getFirst();
+    }
+
+    /** Signs hidden copies in one batch. */
+    List<VersionSignature> signCopies(Published snapshot, List<Record> copies) {
+        return signBatch(snapshot, copies).stream()
+                .map(signed -> new VersionSignature(signed.batch.proof(signed.leaf), signed.removals))
+                .toList();
     }
 
     /** Returns the record, and the unsigned ones among the next changes of its collection. */
@@ -165,8 +175,7 @@ public final class VersionSigner {
         return signed != null && signed.commit == commit;
     }
 
-    /** Signs the records in one batch, and returns the signature of the first. */
-    private Signed signBatch(byte[] signerName, List<Record> records, Order order) {
+    private List<Signed> signBatch(Published snapshot, List<Record> records) {
         List<byte[]> leaves = new ArrayList<>();
         List<@Nullable Delta> removals = new ArrayList<>();
         for (Record record : records) {
@@ -174,13 +183,12 @@ public final class VersionSigner {
             leaves.add(MerkleBatch.leaf(record.key(), form));
             removals.add(VersionSignature.removalsOf(form));
         }
-        MerkleBatch batch = new MerkleBatch(databaseId, signerName, leaves, signer);
-        for (int i = 1; i < records.size(); i++) {
-            remember(
-                    new CacheKey(records.get(i).key(), order),
-                    new Signed(records.get(i).commit(), batch, i, removals.get(i)));
+        MerkleBatch batch = new MerkleBatch(databaseId, name.apply(snapshot), leaves, signer);
+        List<Signed> signed = new ArrayList<>(records.size());
+        for (int i = 0; i < records.size(); i++) {
+            signed.add(new Signed(records.get(i).commit(), batch, i, removals.get(i)));
         }
-        return new Signed(records.getFirst().commit(), batch, 0, removals.getFirst());
+        return signed;
     }
 
     private void remember(CacheKey key, Signed signed) {

@@ -28,7 +28,8 @@ class DeviceHistoryTest {
                 PeerKey.of(new byte[33]),
                 null,
                 new Grant("ann", Permissions.NONE, Value.Struct.EMPTY, /* isServer= */ false, issuedAtMs, Grant.NEVER),
-                TEMPLATE.withClaims(Value.Struct.EMPTY.with("shop", Value.of(shop)).with("iat", Value.of(issuedAtMs))),
+                TEMPLATE.withClaims(
+                        Value.Struct.EMPTY.with("shop", Value.of(shop)).with("iat", Value.of(issuedAtMs))),
                 0);
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.runtime.login;
 
+import io.ibid.core.auth.Login;
 import io.ibid.core.auth.LoginSets;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.ConnectionFailure;
@@ -417,9 +418,12 @@ public final class Logins {
         if (next != null) {
             next.logLimitsSince(published);
             published = next;
+            Login login = next.login();
+            boolean isRemembered = kept.remembered().stream()
+                    .anyMatch(each -> each.login().userId().equals(login.userId()));
             context.target()
                     .setLogin(
-                            next.login(),
+                            isRemembered ? login.asRemembered() : login,
                             () -> kept.whenSaved(() -> decide(next::onApplied)),
                             cause -> decide(() -> next.onFailed(cause)));
         }

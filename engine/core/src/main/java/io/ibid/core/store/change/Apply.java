@@ -527,6 +527,9 @@ public final class Apply {
     /** Stores a repair, because the sender has an older version of the document. */
     private void addRepair(DocumentKey key) {
         StoreId sender = ((Change.Unit) change).unit().sender();
+        if (sender.equals(base.identity().storeId())) {
+            return; // no remote peer has sent the unit
+        }
         batch.put(
                 Keys.repair(sender, tables.collection(key.collection()), key.id()),
                 new ByteWriter(10).varint(commit).toByteArray());

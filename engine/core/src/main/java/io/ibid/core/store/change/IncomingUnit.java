@@ -80,6 +80,26 @@ public interface IncomingUnit {
     /** One scan of the unit's deltas. */
     interface Deltas extends AutoCloseable {
 
+        /** Returns a scan of deltas that are in memory. */
+        static Deltas of(List<Staged> all) {
+            return new Deltas() {
+                private int position;
+
+                @Override
+                public @Nullable Staged next() {
+                    return position < all.size() ? all.get(position++) : null;
+                }
+
+                @Override
+                public Staged again(int earlier) {
+                    return all.get(earlier);
+                }
+
+                @Override
+                public void close() {}
+            };
+        }
+
         /** Returns the next delta, or null after the last one. */
         @Nullable
         Staged next();

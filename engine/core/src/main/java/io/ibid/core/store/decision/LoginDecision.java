@@ -109,8 +109,10 @@ public final class LoginDecision {
      * @param hasSynced whether the store knows a remote peer. If it knows none, all its documents belong to its first
      *     user
      * @param lastCommitMax the commits after this one belong to this login's user
+     * @param showsFormerWork whether a later step shows a new user the hidden work that this login may read
      */
-    public Change switchUser(Head head, boolean hasSynced, long lastCommitMax, SetsUpdate sets) {
+    public Change switchUser(
+            Head head, boolean hasSynced, long lastCommitMax, SetsUpdate sets, boolean showsFormerWork) {
         Image image = head.image();
         List<SidePut> puts = new ArrayList<>();
         User former = LoginTable.present(image);
@@ -138,6 +140,7 @@ public final class LoginDecision {
             return keepForbiddenSeedsLocal(head, puts);
         }
         long leftAt = Math.min(former.loggedOutAt(), Math.min(lastCommitMax, head.commitId()));
+        puts.add(LoginTable.putFormerWorkDue(showsFormerWork));
         return changeUser(head, former, leftAt, LoginTable.LOGGED_IN, sets, puts);
     }
 

@@ -66,12 +66,12 @@ public final class OwnChanges {
     }
 
     /**
-     * Whether a neighbour has sent back what only earlier users have written here. The events then have a commit of the
-     * present user, but are none of that user's work: their author's copy delivers them, unless a server has them already.
+     * Whether a neighbour or a login has brought back what only earlier users have written here. The events are then none
+     * of the present user's work: their author's copy delivers them, unless a server has them already.
      */
     private boolean hasReturnedAfterItsAuthor(Record record, ChangeValue entry, VersionVector own) {
         long since = entry.isReceived() && entry.ownCommit() == 0 ? LoginTable.presentSince(image) : 0;
-        LoginTable.User user = since > 0 && record.commit() > since ? LoginTable.present(image) : null;
+        LoginTable.User user = since > 0 ? LoginTable.present(image) : null;
         if (user == null
                 || !delivery.endsAtServer(record.key().collection())
                 || state.retained().get(record.key()) != null) {

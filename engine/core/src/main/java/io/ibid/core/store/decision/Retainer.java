@@ -11,6 +11,7 @@ import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.hidden.Keeper;
 import io.ibid.core.store.hidden.LocalAuthors;
 import io.ibid.core.store.hidden.Suspension;
+import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.LostCommits;
@@ -349,6 +350,19 @@ final class Retainer {
         return true;
     }
 
+    /** Whether the stored document is only this user's copy, which a login has shown to a later user. */
+    boolean isShownCopy(Pending pending, int user) {
+        Record copy = stored.get(user, pending.key);
+        return copy != null
+                && pending.base != null
+                && !pending.isChanged()
+                && pending.evicted() == null
+                && copy.vv().equals(pending.base.vv())
+                && image.identity()
+                        .storeId()
+                        .equals(ChangeValue.of(image, pending.base).origin(image.names()));
+    }
+
     /** Drops the carried copy. Returns whether there was one. */
     boolean giveUpCarried(DocumentKey key) {
         return stored.carried(key) != null && givenUp.add(new GivenUp(key, HiddenKeys.CARRIED));
@@ -396,7 +410,7 @@ final class Retainer {
         Set<AttachmentId> ofOthers = HiddenCopies.references(stored.copies(key).stream()
                 .filter(copy -> copy.user() != user && !givenUp.contains(new GivenUp(key, copy.user())))
                 .toList());
-        if (user != presentUser()) {
+        if (user != presentUser() && !isShownCopy(Pending.load(image, key), user)) {
             ofOthers.addAll(References.of(image.record(key)));
         }
         List<SidePut> removals = new ArrayList<>();

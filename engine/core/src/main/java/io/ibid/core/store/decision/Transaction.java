@@ -444,10 +444,19 @@ public final class Transaction implements Target {
         }
     }
 
-    /** Turns a stored INITIAL document that nothing has changed into a local seed. */
+    /**
+     * Turns a stored INITIAL document that nothing has changed into a local seed. Its own blobs need no delivery any more,
+     * but those of the document's evicted versions do.
+     */
     void keepSeedLocal(DocumentKey key) {
-        rewriteSeed(load(key), /* isLocal= */ true);
-        sidePuts.addAll(retainer.contentRemovals(key, retainer.presentUser(), any -> true));
+        Pending pending = load(key);
+        Record seed = Objects.requireNonNull(pending.base);
+        Set<AttachmentId> blobs = References.of(seed);
+        rewriteSeed(pending, /* isLocal= */ true);
+        sidePuts.addAll(retainer.contentRemovals(
+                key,
+                retainer.presentUser(),
+                entry -> blobs.contains(entry.id()) && (entry.commit() == 0 || entry.commit() == seed.commit())));
     }
 
     private void rewriteSeed(Pending pending, boolean isLocal) {
@@ -605,8 +614,12 @@ public final class Transaction implements Target {
         Pending pending = load(key);
         int user = retainer.user(userId);
         boolean hadCopy = retainer.giveUp(key, user);
+        boolean isShown = hadCopy && retainer.isShownCopy(pending, user);
         boolean hadContents = giveUpContents(key, userId, retainer.addedByChanges(pending, user));
         if (user != retainer.presentUser()) {
+            if (isShown) {
+                evictStored(pending, null, null, null);
+            }
             return hadCopy || hadContents;
         }
         if (!hadCopy && pending.base == null && pending.encoded() == null && pending.evicted() == null) {

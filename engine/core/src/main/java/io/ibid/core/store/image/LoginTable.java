@@ -26,6 +26,7 @@ public final class LoginTable {
     private static final String LOST_CHANGE = "lost change to";
     private static final String USERS_LOST = "users lost at";
     private static final String PRESENT_SINCE = "user since";
+    private static final String FORMER_WORK_DUE = "former work due";
 
     private static final String FORMER_RIGHTS = "former rights";
     private static final String FORMER_SET_RULES = "former set rules";
@@ -155,6 +156,15 @@ public final class LoginTable {
     public static UserMark markOfPresentUser(Image image) {
         User user = LocalStateTable.get(image.snapshot(), LOGIN, PRESENT_SINCE) == null ? null : present(image);
         return user == null || user.loggedOutAt() != LOGGED_IN ? UserMark.NONE : UserMark.of(user.id());
+    }
+
+    /** Returns whether the present user has yet to be shown the readable work of former users. */
+    public static boolean isFormerWorkDue(Image image) {
+        return LocalStateTable.get(image.snapshot(), LOGIN, FORMER_WORK_DUE) != null;
+    }
+
+    public static SidePut putFormerWorkDue(boolean isDue) {
+        return LocalStateTable.put(LOGIN, FORMER_WORK_DUE, isDue ? Value.TRUE : null);
     }
 
     public static SidePut presentSince(long commit) {

@@ -6,6 +6,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.Criterion;
 import io.ibid.core.query.PredicateIndex;
 import io.ibid.core.relay.FormerSigners;
+import io.ibid.core.relay.FormerWork;
 import io.ibid.core.relay.RelayPolicy;
 import io.ibid.core.relay.RelayPolicy.AcceptedSigners;
 import io.ibid.core.relay.VersionSigner;
@@ -136,6 +137,14 @@ public final class Access {
 
     public @Nullable VersionSigner signer() {
         return signer;
+    }
+
+    /** Returns the steps that show the present user the work of former users; null on a server. */
+    public @Nullable FormerWork formerWork() {
+        FormerSigners signers = formerSigners;
+        return signers == null
+                ? null
+                : new FormerWork(self, signers, verifier, login.authorities(), this::ownPermissions);
     }
 
     public void setFormerSigners(FormerSigners next) {
