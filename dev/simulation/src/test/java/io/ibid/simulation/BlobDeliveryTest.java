@@ -332,6 +332,25 @@ class BlobDeliveryTest {
     }
 
     @Test
+    void a_photo_that_the_server_has_declined_arrives_when_its_evicted_document_returns() {
+        Fixture fixture = new Fixture(Lab.slow(100_000));
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        Blob photo = leaveBehind(fixture, till, fixture.server, "p");
+        fixture.evict(fixture.server, "p");
+        fixture.logIn(till, "a", SimulatedAuthority.permit(PHOTOS, "true", "false"));
+        fixture.connect(till, fixture.server);
+        fixture.lab.run(TWO_COLLECTIONS_MS);
+        assertThat(stores(fixture.server, photo)).isFalse();
+        assertThat(fixture.synced(till)).isEqualTo(Lab.head(till));
+        assertThat(undelivered(till)).hasSize(1);
+
+        Value token = order(photo).get("image");
+        fixture.lab.write(fixture.server, t -> Lab.insert(t, PHOTOS, "p", "image", token));
+
+        fixture.awaitDelivery(till, photo);
+    }
+
+    @Test
     void the_next_user_cannot_read_the_photo_and_still_delivers_it() {
         Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Shops.of("north"));

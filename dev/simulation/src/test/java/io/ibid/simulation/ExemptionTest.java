@@ -631,12 +631,16 @@ class ExemptionTest {
         run.shop.damaged(device.number(), destruction(losesUsers));
     }
 
-    /** Ann's write counts as synced, because a scope of which the oracles know nothing withholds it. */
-    private void annIsWithheld() {
+    private void connectAnn() {
         connect(2);
         run.shop.loggedIn(device.number(), ANN);
         device.logIn(new Grant(ANN.name(), Permissions.ALL, Value.Struct.EMPTY, false, 1, Grant.NEVER));
         run.runUntil(() -> Lab.process(device).hasAppliedLogin());
+    }
+
+    /** Ann's write counts as synced, because a scope of which the oracles know nothing withholds it. */
+    private void annIsWithheld() {
+        connectAnn();
         Lab.process(device).restrictTo(local("questions"));
         run.ask(device, FIRST);
     }
@@ -733,6 +737,30 @@ class ExemptionTest {
         run.ask(device, FIRST);
         run.write(device, t -> Lab.delete(t, "questions", FIRST));
         assertViolates("I16", run.shop::requireAllDelivered);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void a_missing_attachment_counts_as_synced_only_after_an_eviction_and_a_lost_right(boolean evicts, boolean loses) {
+        connectAnn();
+        String northern = "t1-1";
+        Blob missing = AttachmentLab.elsewhere(AttachmentLab.bytes(100));
+        Value token = AttachmentToken.of(missing.id(), missing.length(), Value.Struct.EMPTY);
+        run.write(device, t -> Lab.insert(t, "questions", northern, "photo", token));
+        if (evicts) {
+            run.evict(server, northern);
+        }
+        setKind(device, northern, 1);
+        Lab.process(device).restrictTo(local("questions")); // the oracles know nothing of this scope
+        run.lab.run(1_000);
+        run.shop.loggedIn(device.number(), loses ? new User(ANN.name(), Rights.SOUTH) : ANN);
+
+        if (evicts && loses) {
+            run.shop.inspect();
+            assertThat(run.shop.blobInTransfer()).isNotNull();
+        } else {
+            assertViolates("I17", run.shop::inspect);
+        }
     }
 
     @Test

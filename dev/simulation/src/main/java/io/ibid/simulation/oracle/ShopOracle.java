@@ -63,6 +63,9 @@ public final class ShopOracle {
         /** Whether the write's user has had the right to write the document, at the time or since. */
         private boolean wasPermitted;
 
+        /** Whether the write's user has had a login since that may not write the document. */
+        private boolean wasForbidden;
+
         private boolean isGivenUp;
 
         /** Whether damage has left its device unable to tell who made the write. */
@@ -148,9 +151,10 @@ public final class ShopOracle {
     public void loggedIn(int device, User user) {
         guarantees.loggedIn(device, user);
         for (Write write : writes) {
-            write.wasPermitted |= write.device() == device
-                    && write.user.equals(user.name())
-                    && user.rights().mayWrite(write.key);
+            if (write.device() == device && write.user.equals(user.name())) {
+                write.wasPermitted |= user.rights().mayWrite(write.key);
+                write.wasForbidden |= !user.rights().mayWrite(write.key);
+            }
         }
     }
 
@@ -356,7 +360,9 @@ public final class ShopOracle {
                 if (!hasReached(SERVER, write)) {
                     throw new Violation("I17", "commit " + synced + " counts as synced, but the server lacks " + write);
                 }
+                // The server declines a reader's blob for an evicted document, and fetches it if the document returns.
                 if (peers.get(SERVER).process() != null
+                        && !(write.wasForbidden && isEvictedByServer(write))
                         && lacksBlob(write)
                         && process.database().sync().status().isDelivered(write.commit)) {
                     throw new Violation("I17", write + " counts as delivered, but the server lacks its content");
