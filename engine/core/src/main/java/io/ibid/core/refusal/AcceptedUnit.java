@@ -3,7 +3,6 @@ package io.ibid.core.refusal;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.query.data.Row;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.change.UnitAuthors;
@@ -12,7 +11,6 @@ import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Signatory;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.value.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param sender the server's own store, so that every device is sent the result, the author's too
  */
 record AcceptedUnit(StoreId sender, DocumentKey key, Delta delta, String userId, long receivedAtMs)
-        implements IncomingUnit, Reception, UnitAuthors {
+        implements IncomingUnit, Reception.OfEverything, UnitAuthors {
     @Override
     public Deltas open() {
         return Deltas.of(List.of(new Staged(key, delta)));
@@ -59,20 +57,5 @@ record AcceptedUnit(StoreId sender, DocumentKey key, Delta delta, String userId,
     @Override
     public boolean trustsReferences() {
         return false;
-    }
-
-    @Override
-    public Interest interest(String collection) {
-        return Interest.ALL;
-    }
-
-    @Override
-    public boolean selects(String collection, Row row) {
-        return true;
-    }
-
-    @Override
-    public boolean selectsDeleted(DocumentKey deleted, Value.Struct last) {
-        return true;
     }
 }

@@ -1,7 +1,6 @@
 package io.ibid.core.relay;
 
 import io.ibid.core.crdt.Delta;
-import io.ibid.core.query.data.Row;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.change.Reception;
 import io.ibid.core.store.change.SignatureRules;
@@ -11,7 +10,6 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Signatory;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.store.record.VersionSignature;
-import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.function.ToIntBiFunction;
 
@@ -23,7 +21,7 @@ import java.util.function.ToIntBiFunction;
  */
 record FormerWorkUnit(
         StoreId sender, List<Staged> versions, Signatory author, ToIntBiFunction<DocumentKey, VersionSignature> ranks)
-        implements IncomingUnit, Reception, SignatureRules {
+        implements IncomingUnit, Reception.OfEverything, SignatureRules {
 
     @Override
     public Deltas open() {
@@ -49,21 +47,6 @@ record FormerWorkUnit(
     @Override
     public boolean trustsReferences() {
         return false;
-    }
-
-    @Override
-    public Interest interest(String collection) {
-        return Interest.ALL;
-    }
-
-    @Override
-    public boolean selects(String collection, Row row) {
-        return true;
-    }
-
-    @Override
-    public boolean selectsDeleted(DocumentKey key, Value.Struct last) {
-        return true;
     }
 
     @Override

@@ -13,22 +13,25 @@ import io.ibid.core.value.Value;
 public interface Reception {
 
     /** Accepts everything. */
-    Reception ALL = new Reception() {
+    Reception ALL = new OfEverything() {};
+
+    /** Rules that select every document. */
+    interface OfEverything extends Reception {
         @Override
-        public Interest interest(String collection) {
+        default Interest interest(String collection) {
             return Interest.ALL;
         }
 
         @Override
-        public boolean selects(String collection, Row row) {
+        default boolean selects(String collection, Row row) {
             return true;
         }
 
         @Override
-        public boolean selectsDeleted(DocumentKey key, Value.Struct last) {
+        default boolean selectsDeleted(DocumentKey key, Value.Struct last) {
             return true;
         }
-    };
+    }
 
     /** Whether the sender may change the document. Called for every document, held or not. */
     default boolean admits(DocumentKey key) {
