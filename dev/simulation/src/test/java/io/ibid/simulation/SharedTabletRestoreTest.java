@@ -148,6 +148,25 @@ class SharedTabletRestoreTest {
     }
 
     @Test
+    void the_lost_order_waits_with_the_next_users_refused_edit_and_returns_with_it() {
+        SimulatedPeer tablet = deliver(DAY_MS, false);
+        logIn(tablet, "ann");
+        lab.write(tablet, t -> Lab.set(t, ORDERS, ORDER, "note", "paid"));
+        logIn(tablet, "bob");
+
+        restoreAndConnect(tablet, true);
+        assertThat(database(tablet).sync().status().undeliveredWork())
+                .extracting(Undelivered::userId)
+                .containsExactly("ann");
+        assertThat(total(server, ORDER)).isEqualTo("nothing");
+
+        tablet.logIn(crew.grant("ann", CrewLab.rightsOf(CrewLab.PURSER), DAY_MS));
+        lab.run(10_000);
+        assertThat(List.of(total(server, ORDER), Lab.field(server, ORDERS, ORDER, "note")))
+                .containsExactly("300", "paid");
+    }
+
+    @Test
     void the_stranger_never_sees_the_order() {
         SimulatedPeer tablet = deliver(DAY_MS, false);
         logIn(tablet, STRANGER);
