@@ -148,14 +148,17 @@ class LocalInitialDocumentTest {
         assertThat(Shops.text(server, ID)).isEqualTo(TEXT);
     }
 
+    private void deliverDefault(String id) {
+        gainAllRights();
+        Value.Struct document = Value.Struct.EMPTY.with("_id", Value.of(id));
+        lab.write(till, t -> t.seed(PHOTOS, document, Typing.FLEXIBLE, any -> true));
+        lab.run(20);
+        assertThat(Lab.knows(server, PHOTOS, id)).isTrue();
+    }
+
     @Test
     void a_power_cut_during_a_change_of_user_does_not_leave_the_former_users_default_visible() {
-        gainAllRights();
-        Value.Struct document =
-                Value.Struct.builder().put("_id", Value.of("b/anna")).build();
-        lab.write(till, t -> t.seed(PHOTOS, document, Typing.FLEXIBLE, id -> true));
-        lab.run(20);
-        assertThat(Lab.knows(server, PHOTOS, "b/anna")).isTrue();
+        deliverDefault("b/anna");
 
         long before = Lab.head(till);
         till.logIn(new Grant("ben", Shops.of("a"), Value.Struct.EMPTY, false, shops.wallMs(), Grant.NEVER));
@@ -171,12 +174,7 @@ class LocalInitialDocumentTest {
 
     @Test
     void a_delivered_default_returns_after_a_login_has_mistaken_it_for_a_local_one() {
-        gainAllRights();
-        Value.Struct document =
-                Value.Struct.builder().put("_id", Value.of("b/sent")).build();
-        lab.write(till, t -> t.seed(PHOTOS, document, Typing.FLEXIBLE, id -> true));
-        lab.run(20);
-        assertThat(Lab.knows(server, PHOTOS, "b/sent")).isTrue();
+        deliverDefault("b/sent");
 
         till.die(true); // the acknowledgement is not saved yet
         shops.logIn(till, SimulatedAuthority.permit(PHOTOS, "true", Shops.rule("a")));

@@ -91,7 +91,7 @@ public final class KnownPermits {
     private final List<String> outdated = new ArrayList<>();
 
     private long bytes;
-    private volatile boolean hasForeign;
+    private volatile boolean hasStored;
     private volatile Revocation.Lookup revocations = (device, grant) -> null;
     private final AtomicInteger revocationCount = new AtomicInteger(1);
 
@@ -143,9 +143,12 @@ public final class KnownPermits {
         return VersionSignature.signerIdOf(permit.device(), permit.login().userId());
     }
 
-    /** Returns whether this is a device that may hold signatures of other devices, or of its former users. In a mesh of writers, none does. */
-    boolean hasForeign() {
-        return hasForeign;
+    /**
+     * Returns whether this device has stored a permit, and so may hold signatures of other devices or of its former
+     * users. In a mesh of writers, none does.
+     */
+    boolean hasStored() {
+        return hasStored;
     }
 
     /** Returns the permits of this device's present and former users. Loop only. */
@@ -283,7 +286,7 @@ public final class KnownPermits {
 
     private void markStored(KnownPermit known) {
         known.isStored = true;
-        hasForeign = true; // the present login's permits are stored only when it ends
+        hasStored = true; // the present login's permits are stored only when it ends
     }
 
     /** The write precedes that of any unit whose entries need the permit. */

@@ -116,7 +116,7 @@ public record RelayPolicy(
     }
 
     private boolean holdsDeviceSignatures() {
-        return accepted == AcceptedSigners.ALL && verifier.permits().hasForeign();
+        return accepted == AcceptedSigners.ALL && verifier.permits().hasStored();
     }
 
     /** Returns whether the remote peer needs a signature to pass the document on. */
