@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.decision.Transaction;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
@@ -418,6 +420,41 @@ class BreakingLinkTest extends SessionFixture {
             assertThat(lab.sent.stream().mapToInt(Lab.Sent::bytes).sum()).isBetween(200_000, 260_000);
             assertThat(Lab.knows(server, "orders", "large")).isEqualTo(isBackfilled);
         }
+    }
+
+    /** A reconciliation that ends before the server's RESUME cannot know the backlog, and so stores repairs for it. */
+    @Test
+    void a_stored_repair_of_a_document_in_the_backlog_does_not_send_it_twice() {
+        isProgressive = true; // a slow disk, so that the scan begins before the repairs are loaded
+        start(Link.SLOW, OPEN_ORDERS);
+        insertOrders(device, 1, 1, 1);
+        sync();
+        List<DocumentKey> backlog = insertOrders(device, 1_000, 1, 1).stream()
+                .map(id -> new DocumentKey("orders", DocumentId.of(Value.of(id))))
+                .toList();
+        StoreId remote;
+        try (Published now = Lab.process(server).database().published()) {
+            remote = now.image().identity().storeId();
+        }
+        Lab.process(device).database().writer().submit(head -> head.addRepairs(remote, backlog), ignored -> {});
+        lab.run(1_000);
+        lab.sent.clear();
+
+        Lab.process(device).database().sync().connect(server.address());
+        for (int i = 0; i < 50; i++) {
+            lab.write(device, t -> Lab.insert(t, "notes", "busy", "text", text(8)));
+        }
+        lab.run(400_000);
+
+        assertThat(lab.sent.stream()
+                        .filter(frame -> frame.from().equals(device.address()))
+                        .flatMap(frame -> frame.messages().stream())
+                        .filter(Message.Chunk.class::isInstance)
+                        .flatMap(chunk -> ((Message.Chunk) chunk).entries().stream())
+                        .filter(entry -> entry.delta().floor().isEmpty())
+                        .map(Message.Entry::key)
+                        .filter(backlog::contains))
+                .containsExactlyInAnyOrderElementsOf(backlog);
     }
 
     /** An eviction in each session invalidates the checkpoint, so the backfill advances only through staged runs. */

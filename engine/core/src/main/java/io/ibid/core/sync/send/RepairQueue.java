@@ -98,6 +98,13 @@ final class RepairQueue {
         return true;
     }
 
+    /** Records that the live lane's scan sends the document before the next CUT, unless it has done so already. */
+    void leaveToScan(DocumentKey key) {
+        if (!unsent.contains(key)) {
+            sent.add(key);
+        }
+    }
+
     /** Returns whether the open unit has carried a repair of the document. */
     boolean isSent(DocumentKey key) {
         return sent.contains(key);

@@ -788,24 +788,37 @@ public final class Sender {
     /** Returns whether a lane sends the document anyway, so that a repair would only double the backlog. */
     private boolean isInBacklog(DocumentKey key, Published snapshot) {
         Record record = snapshot.record(key);
-        if (record != null
-                && lanes.all().stream().anyMatch(lane -> lane.subscriptions().backfills(record))) {
-            return true;
-        }
+        return (record != null
+                        && lanes.all().stream()
+                                .anyMatch(lane -> lane.subscriptions().backfills(record)))
+                || isInLiveBacklog(key, snapshot);
+    }
+
+    private boolean isInLiveBacklog(DocumentKey key, Published snapshot) {
         ChangeEntry change = snapshot.lastChange(key);
         return isResumed()
                 && change != null
                 && change.commit() > unit.acknowledged()
                 && !remote.storeId().equals(change.origin())
-                && lanes.live().subscriptions().selects(key.collection(), record);
+                && lanes.live().subscriptions().selects(key.collection(), snapshot.record(key));
     }
 
     private void loadRepairs() {
-        context.repairs()
-                .load(documents -> session.event(() -> {
-                    documents.forEach(this::enqueueRepair);
-                    pump.wake();
-                }));
+        context.repairs().load(documents -> session.event(() -> onRepairsLoaded(documents)));
+    }
+
+    /** The scan has begun meanwhile. What it sends needs no second entry, and the same ACK settles it. */
+    private void onRepairsLoaded(List<DocumentKey> documents) {
+        try (Published snapshot = host.published()) {
+            for (DocumentKey key : documents) {
+                if (isInLiveBacklog(key, snapshot)) {
+                    context.repairs().leaveToScan(key);
+                } else {
+                    enqueueRepair(key);
+                }
+            }
+        }
+        pump.wake();
     }
 
     private void enqueueRepair(DocumentKey key) {
