@@ -7,6 +7,7 @@ import static io.ibid.simulation.OracleLab.assertViolates;
 import static io.ibid.simulation.OracleLab.local;
 import static io.ibid.simulation.OracleLab.question;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.attachment.store.Blob;
 import io.ibid.core.auth.Grant;
@@ -94,6 +95,33 @@ class ExemptionTest {
         run.write(device, t -> TransactionModel.execute(t, seed));
 
         assertThat(Lab.knows(device, "questions", FIRST)).isTrue();
+    }
+
+    /** The last write follows its document's time, and so gets that of the transaction which has written the other one. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_clock_that_was_far_ahead_at_an_eviction_may_repeat_a_time(boolean isEvictionKnown) {
+        connect(2);
+        run.disconnect(device);
+        run.ask(device, FORBIDDEN);
+        device.jumpClock(-60_000);
+        run.ask(device, FIRST);
+        run.ask(device, SECOND);
+        device.die(true);
+        device.jumpClock(TimeUnit.HOURS.toMillis(2));
+        run.startUnwatched(device, BOTH);
+        if (isEvictionKnown) {
+            run.evict(device, FORBIDDEN);
+        } else {
+            run.lab.write(device, t -> Lab.evict(t, "questions", FORBIDDEN));
+        }
+        device.jumpClock(-TimeUnit.HOURS.toMillis(2));
+
+        if (isEvictionKnown) {
+            run.ask(device, FIRST);
+        } else {
+            assertThatThrownBy(() -> run.ask(device, FIRST)).hasStackTraceContaining("I7: ");
+        }
     }
 
     // ---- the merge of all writes

@@ -208,6 +208,7 @@ public final class Oracle {
                 }
             }
         }
+        forgetTicksIfClockWasCorrected(peer, change.hlc());
         if (dots.isEmpty()) {
             return null;
         }
@@ -225,7 +226,6 @@ public final class Oracle {
                 }
             }
         });
-        forgetTicksIfClockWasCorrected(peer, change.hlc());
         Integer other = transactionByTick.put(peer + " " + change.hlc(), written.size());
         if (other != null) {
             throw new Violation(
@@ -323,6 +323,7 @@ public final class Oracle {
         PeerView shown = shown(peer);
         guarantees.restrictions().reached(peer, commit.id());
         shown.noteCommit(state);
+        latestTickByPeer.merge(peer, commit.hlc(), HybridClock::max); // a unit takes a time too
         List<Written> fresh = new ArrayList<>();
         for (Touch touch : commit.touched()) {
             if (!isWatched(touch.key())) {
