@@ -68,6 +68,9 @@ public final class FormerWork {
             if (signer != null) {
                 return merging(author, copies, signer.signCopies(now, copies));
             }
+            if (position != null) {
+                return head -> Change.NOTHING; // frees the loop while a long scan finds nothing to show
+            }
         }
         return head -> head.localState(List.of(LoginTable.putFormerWorkDue(false)));
     }
@@ -84,10 +87,12 @@ public final class FormerWork {
         HiddenCopies retained = now.retained();
         Permissions ofAuthor = LoginTable.permissionsOf(now.image(), author);
         List<Record> copies = new ArrayList<>();
+        int[] scanned = {0};
         boolean isAtEnd = retained.forEachSuspension(author.number(), position, suspended -> {
             DocumentKey key = suspended.key();
             position = key;
-            if (SyncThreshold.SIGNED_BATCH_VERSIONS.isReachedBy(copies.size())) {
+            if (SyncThreshold.SIGNED_BATCH_VERSIONS.isReachedBy(copies.size())
+                    || SyncThreshold.CHANGE_SCAN_ENTRIES.isReachedBy(scanned[0]++)) {
                 return false;
             }
             if (suspended.suspension().wasVisible()
