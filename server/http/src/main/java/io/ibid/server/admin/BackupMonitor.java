@@ -203,7 +203,7 @@ public final class BackupMonitor {
             return null;
         }
         String exposed = backup == null
-                ? "all its data: it has not been backed up"
+                ? "all its data: its folder has no record of a backup"
                 : "the commits since its backup of " + backup.time().truncatedTo(ChronoUnit.SECONDS) + ": " + commits;
         return new Finding(Cause.NO_ARCHIVE, "This server has no archive, so a lost disk can lose " + exposed + ".");
     }
