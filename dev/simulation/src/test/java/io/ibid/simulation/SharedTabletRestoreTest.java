@@ -166,6 +166,29 @@ class SharedTabletRestoreTest {
                 .containsExactly("300", "paid");
     }
 
+    /** Ann has changed the order without the right to. Her copy holds Bob's sale too, and the server refuses it. */
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void the_lost_order_is_listed_under_its_author_while_it_is_part_of_a_refused_edit(
+            boolean isRefusedFirst, boolean isNoticed) {
+        SimulatedPeer tablet = deliver(DAY_MS, false);
+        logIn(tablet, "ann");
+        lab.write(tablet, t -> Lab.set(t, ORDERS, ORDER, "note", "paid"));
+        logIn(tablet, "bob");
+        lab.unsubscribe(tablet, CrewLab.QUERIES[0]);
+        if (isRefusedFirst) {
+            crew.connect(tablet, server);
+            crew.disconnect(tablet, server);
+            assertThat(RestoredServerTest.losses(tablet)).isEmpty();
+        }
+
+        restoreAndConnect(tablet, isNoticed);
+
+        assertThat(database(tablet).losses().rows())
+                .extracting(row -> row.get("user_id"))
+                .containsExactly(Value.of("bob"));
+    }
+
     @Test
     void the_stranger_never_sees_the_order() {
         SimulatedPeer tablet = deliver(DAY_MS, false);

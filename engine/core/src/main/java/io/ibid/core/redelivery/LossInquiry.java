@@ -200,7 +200,7 @@ final class LossInquiry {
         Loss loss = new Loss(
                 Loss.SERVER_ROLLBACK,
                 "The server " + link.peerKey()
-                        + " has lost changes that it had acknowledged, and this peer keeps no copy of them.");
+                        + " has lost changes that it had acknowledged, and this peer keeps no copy of them that it may send.");
         List<Loss> losses = new ArrayList<>();
         for (int i = 0; i < page.size(); i++) {
             if (unverifiable.contains(page.get(i).key())) {

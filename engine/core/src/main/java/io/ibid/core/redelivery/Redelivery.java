@@ -12,10 +12,13 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
+import io.ibid.core.store.decision.MergedWorkDecision;
 import io.ibid.core.store.decision.RedeliveryDecision;
 import io.ibid.core.store.decision.ServerLoss;
 import io.ibid.core.store.hidden.DeliveryStatus;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
@@ -112,6 +115,22 @@ public final class Redelivery implements SideChannel {
         return servers.stream().filter(each -> each.link.peerKey().equals(server));
     }
 
+    /** Asks the servers about the earlier users' changes in these blocked copies. The next offer repeats a failed write. */
+    public void onCopiesBlocked(List<DocumentKey> documents) {
+        try (Published now = published.get()) {
+            if (LoginTable.presentSince(now.image()) == 0) {
+                return;
+            }
+        }
+        writer.submit(new MergedWorkDecision(documents), decided -> {
+            if (decided instanceof Decided.Failed(Throwable cause)) {
+                log.debug("Recording the earlier users' changes in blocked copies failed: {}", cause.getMessage());
+            } else {
+                wakeInquiries();
+            }
+        });
+    }
+
     /** An eviction may remove a document in doubt before sync has sent it. */
     public void onCommit(Commit commit) {
         if (commit.evicts()) {
@@ -121,8 +140,8 @@ public final class Redelivery implements SideChannel {
         }
     }
 
-    /** Called when copies were dropped, so that a server may have to be asked about their documents. */
-    public void onTrimmed() {
+    /** Called when a server may have to be asked about further documents, for example because their copies were dropped. */
+    public void wakeInquiries() {
         servers.forEach(server -> server.inquiry.wake());
     }
 

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,11 @@ public final class Trimming {
 
     private static final long INTERVAL_MS = 3_600_000;
     private static final int PAGE_DOCUMENTS = 1_000;
+
+    /** The relayed entries go first, and of each kind the oldest. */
+    private static final Comparator<DeliveredEviction> DROP_ORDER = Comparator.comparing(
+                    (DeliveredEviction entry) -> !entry.isRelayed())
+            .thenComparingLong(DeliveredEviction::evictedAtMs);
 
     private final Env env;
     private final Supplier<Published> published;
@@ -231,13 +237,11 @@ public final class Trimming {
                 login = LoginTable.presentPermissions(image);
                 authors = new LocalAuthors(image);
             }
-            stored.sort(Comparator.comparingLong(DeliveredEviction::evictedAtMs));
+            stored.sort(DROP_ORDER);
             KeepingPolicy limits = policy.get();
             long nowMs = env.clock().wallMs();
-            int removed = countToRemove(
+            List<DeliveredEviction> before = removeSurplus(
                     stored, nowMs - Math.max(limits.periodMs(), StoreThreshold.DELIVERED_EVICTION_MS.value()));
-            stored.subList(0, removed).forEach(entry -> steps.add(new Step(entry, null)));
-            List<DeliveredEviction> before = stored.subList(removed, stored.size());
             List<DeliveredEviction> after = new ArrayList<>();
             for (DeliveredEviction entry : before) {
                 DocumentKey key = entry.key();
@@ -247,7 +251,7 @@ public final class Trimming {
                 if (reason == Reason.FULL_DISK) {
                     after.add(entry.withoutCopy());
                 } else if (!mayRead && author != null && !authors.isPresent(author)) {
-                    boolean isSignable = !isOver && entry.isAtServer() && limits.isSignable(author, key);
+                    boolean isSignable = !isOver && entry.hasDeliveredWork() && limits.isSignable(author, key);
                     after.add(isSignable ? entry.withoutBlobs() : entry.withoutCopy());
                     mustErase |= entry.hasCopy() && !isSignable;
                 } else if (reason == Reason.LOGIN && !mayRead) {
@@ -258,11 +262,8 @@ public final class Trimming {
                     after.add(entry);
                 }
             }
-            if (bytesOf(after) > limits.bytesMax()) {
-                long target = limits.bytesMax() - limits.bytesMax() / 4;
-                shrink(after, target, DeliveredEviction::withoutBlobs);
-                shrink(after, target, DeliveredEviction::withoutCopy);
-            }
+            shrink(after, limits.bytesMax(), DeliveredEviction::isRelayed);
+            shrink(after, limits.bytesMax(), entry -> true);
             for (int i = 0; i < before.size(); i++) {
                 if (!after.get(i).equals(before.get(i))) {
                     steps.add(new Step(before.get(i), after.get(i)));
@@ -273,6 +274,20 @@ public final class Trimming {
                     && stored.stream()
                             .map(DeliveredEviction::key)
                             .anyMatch(key -> !login.mayRead(key.collection(), key.id()));
+        }
+
+        /** Plans the removal of the expired entries and of those beyond the count, and returns the others. */
+        private List<DeliveredEviction> removeSurplus(List<DeliveredEviction> stored, long cutoffMs) {
+            int surplus = countToRemove(stored);
+            List<DeliveredEviction> rest = new ArrayList<>();
+            for (DeliveredEviction entry : stored) {
+                if (surplus-- > 0 || StoreThreshold.DELIVERED_EVICTION_MS.observe(entry.evictedAtMs() <= cutoffMs)) {
+                    steps.add(new Step(entry, null));
+                } else {
+                    rest.add(entry);
+                }
+            }
+            return rest;
         }
 
         private void writeFrom(int first) {
@@ -335,30 +350,36 @@ public final class Trimming {
         }
     }
 
-    /** Returns how many of the oldest entries are removed. */
-    private static int countToRemove(List<DeliveredEviction> oldestFirst, long cutoffMs) {
+    /** Returns how many of the first entries go because of their count. Relayed ones displace no other. */
+    private static int countToRemove(List<DeliveredEviction> entries) {
         StoreThreshold documents = StoreThreshold.DELIVERED_EVICTION_DOCUMENTS;
-        int count = documents.isExceededBy(oldestFirst.size())
-                ? oldestFirst.size() - (documents.intValue() - documents.intValue() / 4)
-                : 0;
-        while (count < oldestFirst.size()
-                && StoreThreshold.DELIVERED_EVICTION_MS.observe(
-                        oldestFirst.get(count).evictedAtMs() <= cutoffMs)) {
-            count++;
+        if (!documents.isExceededBy(entries.size())) {
+            return 0;
         }
-        return count;
+        int relayed = (int) entries.stream().filter(DeliveredEviction::isRelayed).count();
+        int surplus = entries.size() - (documents.intValue() - documents.intValue() / 4);
+        return documents.isExceededBy(entries.size() - relayed) ? surplus : Math.min(surplus, relayed);
     }
 
     private static long bytesOf(List<DeliveredEviction> entries) {
         return entries.stream().mapToLong(entry -> entry.copy().bytes()).sum();
     }
 
-    private static void shrink(
-            List<DeliveredEviction> oldestFirst, long targetBytes, UnaryOperator<DeliveredEviction> smaller) {
-        long bytes = bytesOf(oldestFirst);
-        for (int i = 0; i < oldestFirst.size() && bytes > targetBytes; i++) {
-            DeliveredEviction next = smaller.apply(oldestFirst.get(i));
-            bytes -= oldestFirst.set(i, next).copy().bytes() - next.copy().bytes();
+    /** If the entries exceed the bound, drops attachments and then copies of the chosen ones. */
+    private static void shrink(List<DeliveredEviction> entries, long bytesMax, Predicate<DeliveredEviction> isChosen) {
+        if (bytesOf(entries) > bytesMax) {
+            long targetBytes = bytesMax - bytesMax / 4;
+            shrinkTo(entries, targetBytes, entry -> isChosen.test(entry) ? entry.withoutBlobs() : entry);
+            shrinkTo(entries, targetBytes, entry -> isChosen.test(entry) ? entry.withoutCopy() : entry);
+        }
+    }
+
+    private static void shrinkTo(
+            List<DeliveredEviction> entries, long targetBytes, UnaryOperator<DeliveredEviction> smaller) {
+        long bytes = bytesOf(entries);
+        for (int i = 0; i < entries.size() && bytes > targetBytes; i++) {
+            DeliveredEviction next = smaller.apply(entries.get(i));
+            bytes -= entries.set(i, next).copy().bytes() - next.copy().bytes();
         }
     }
 

@@ -59,6 +59,11 @@ final class HiddenCopyCheck {
                 VersionVector version = copy(key, value).vv();
                 expectDelivered(key, entry -> entry.copy().version().equals(version));
             }
+            case HiddenKeys.DELIVERED_SIGNATURES ->
+                expectDelivered(
+                        key,
+                        entry -> entry.isRelayed()
+                                && !retained.deliveredSignatures(entry.key()).isEmpty());
             case HiddenKeys.DELIVERY -> delivered(key);
             case HiddenKeys.DOUBT -> expectDelivered(key, entry -> retained.doubt(entry.key()) != null);
             case HiddenKeys.DELIVERED_REFERENCE ->

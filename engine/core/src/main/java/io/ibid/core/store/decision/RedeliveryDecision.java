@@ -87,7 +87,7 @@ public final class RedeliveryDecision implements Decision {
         } else {
             evictions.forEachDelivered(entry -> {
                 if (loss.includes(entry)) {
-                    suspected += entry.isAtServer() ? 1 : 0;
+                    suspected += entry.hasDeliveredWork() || entry.isRelayed() ? 1 : 0;
                     if (senders.redeliver(entry)) {
                         askAboutRest(evictions, entry);
                     } else {
@@ -116,7 +116,7 @@ public final class RedeliveryDecision implements Decision {
         }
     }
 
-    /** Chooses the user who retains a copy: its author if that user may write it, and otherwise the present one. */
+    /** Chooses the user who retains a copy: its author if that user may write it, and otherwise the present one. A relayed copy is carried. */
     private final class Senders {
         private final Image image;
         private final HiddenCopies copies;
@@ -137,7 +137,10 @@ public final class RedeliveryDecision implements Decision {
             if (!entry.hasCopy() || !delivery.endsAtServer(key.collection())) {
                 return false;
             }
-            LoginTable.User author = entry.isAtServer() ? authors.formerUser(entry.author()) : null;
+            if (entry.isRelayed()) {
+                return redelivered.add(new Change.Redeliver(key, HiddenKeys.CARRIED));
+            }
+            LoginTable.User author = entry.hasDeliveredWork() ? authors.formerUser(entry.author()) : null;
             if (author == null || !rightsOf(author).mayWrite(key.collection(), key.id())) {
                 return present.mayRead(key.collection(), key.id())
                         && present.mayWrite(key.collection(), key.id())

@@ -33,6 +33,9 @@ public final class DeliveredEditor {
         if (before != null && before.hasCopy() && (kept == null || !kept.hasCopy())) {
             output.accept(new SidePut(stored.key(HiddenKeys.DELIVERED_COPY, key), null));
         }
+        if (before != null && before.isRelayed() && (kept == null || !kept.isRelayed() || !kept.hasCopy())) {
+            output.accept(stored.putDeliveredSignatures(key, List.of()));
+        }
         writeReferences(key, blobsOf(before), blobsOf(kept), null);
         writeReferences(key, blobsOf(kept), blobsOf(before), new byte[0]);
         resize(DeliveredEviction.sizeOf(kept).minus(DeliveredEviction.sizeOf(before)));

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param evictedAtMs the wall time of the last eviction
  * @param commit a server whose resume token has reached this commit has the changes
- * @param isAtServer whether a server has acknowledged the changes. If none has, the version ends with the copy
+ * @param hasDeliveredWork whether a server has acknowledged this device's own changes. If none has, the copy is sent again
+ *     as a carried one, and the version ends with it
  * @param uncopied the delivered version that the copy does not cover, which can be reported as lost but not sent again;
  *     empty for none
  * @param copy {@link Copy#NONE} for none
@@ -26,7 +27,7 @@ public record DeliveredEviction(
         DocumentKey key,
         long evictedAtMs,
         long commit,
-        boolean isAtServer,
+        boolean hasDeliveredWork,
         VersionVector uncopied,
         Copy copy,
         @Nullable String author) {
@@ -48,6 +49,11 @@ public record DeliveredEviction(
         return !copy.version.isEmpty();
     }
 
+    /** Returns whether this device has only passed on the changes of other devices to a server. */
+    public boolean isRelayed() {
+        return !hasDeliveredWork && commit > 0;
+    }
+
     /** Returns what the entry adds to {@link HiddenCopies#deliveredSize}. */
     public static HiddenCopies.Size sizeOf(@Nullable DeliveredEviction entry) {
         return entry == null ? HiddenCopies.Size.NONE : new HiddenCopies.Size(1, entry.copy.bytes());
@@ -59,7 +65,13 @@ public record DeliveredEviction(
     }
 
     public DeliveredEviction with(Copy other) {
-        return new DeliveredEviction(key, evictedAtMs, commit, isAtServer, uncopied, other, author);
+        return new DeliveredEviction(key, evictedAtMs, commit, hasDeliveredWork, uncopied, other, author);
+    }
+
+    /** Adds further delivered work, of which there is no copy. */
+    public DeliveredEviction withUncopied(DeliveredEviction work) {
+        return new DeliveredEviction(
+                key, work.evictedAtMs, Math.max(commit, work.commit), true, uncopied.join(work.uncopied), copy, work.author);
     }
 
     public DeliveredEviction withoutBlobs() {
@@ -69,7 +81,7 @@ public record DeliveredEviction(
     /** Drops the copy, but keeps its version. */
     public DeliveredEviction withoutCopy() {
         return new DeliveredEviction(
-                key, evictedAtMs, commit, isAtServer, isAtServer ? version() : uncopied, Copy.NONE, author);
+                key, evictedAtMs, commit, hasDeliveredWork, hasDeliveredWork ? version() : uncopied, Copy.NONE, author);
     }
 
     byte[] encode() {
@@ -78,7 +90,7 @@ public record DeliveredEviction(
         copy.version.write(out);
         out.varint(copy.documentBytes).varint(copy.blobBytes).varint(copy.blobs.size());
         copy.blobs.forEach(id -> out.bytes(id.bytes()));
-        out.u8(isAtServer ? 1 : 0);
+        out.u8(hasDeliveredWork ? 1 : 0);
         return (author == null ? out : out.text(author)).toByteArray();
     }
 

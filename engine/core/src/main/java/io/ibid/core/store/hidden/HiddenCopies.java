@@ -349,6 +349,18 @@ public final class HiddenCopies {
         return read(HiddenKeys.DELIVERED, key);
     }
 
+    /** Returns the signed versions that a {@linkplain DeliveredEviction#isRelayed relayed} copy has kept. */
+    public List<SignedVersion> deliveredSignatures(DocumentKey key) {
+        List<SignedVersion> versions = readRow(key(HiddenKeys.DELIVERED_SIGNATURES, key), SignedVersion::readAll);
+        return versions == null ? List.of() : versions;
+    }
+
+    SidePut putDeliveredSignatures(DocumentKey key, List<SignedVersion> versions) {
+        ByteWriter out = new ByteWriter();
+        SignedVersion.writeAll(out, versions);
+        return new SidePut(key(HiddenKeys.DELIVERED_SIGNATURES, key), versions.isEmpty() ? null : out.toByteArray());
+    }
+
     public @Nullable DeliveredEviction delivered(DocumentKey key) {
         return readRow(key(HiddenKeys.DELIVERY, key), in -> DeliveredEviction.read(key, in));
     }

@@ -130,7 +130,7 @@ public final class HiddenCopyMigration {
                         entry.key(),
                         entry.evictedAtMs(),
                         entry.commit(),
-                        entry.isAtServer(),
+                        entry.hasDeliveredWork(),
                         HiddenCopyWriter.beyond(events, kept.version()),
                         kept,
                         entry.author()));

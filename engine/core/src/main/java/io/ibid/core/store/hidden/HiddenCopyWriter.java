@@ -94,32 +94,34 @@ public final class HiddenCopyWriter {
     }
 
     /**
-     * Returns the signed versions that a new carried copy inherits from the evicted document and from the previous copy. A
-     * reader can deliver only these.
+     * Returns the signed versions that a new copy inherits from the evicted document and from the previous copies. A reader
+     * can deliver only these.
      */
     private List<SignedVersion> signedVersionsOf(Record copy) {
+        DocumentKey key = copy.key();
         List<SignedVersion> inherited = new ArrayList<>();
-        Record evicted = base.record(copy.key());
-        if (evicted != null) {
-            SignedVersion.of(base, evicted)
-                    .forEach(version -> inherited.add(
-                            version.isCurrent() && evicted.vv().equals(copy.vv())
-                                    ? version
-                                    : version.detachedFrom(evicted)));
-        }
-        Record earlier = before.carried(copy.key());
-        if (earlier != null) {
-            for (SignedVersion version : before.signedVersions(new Copy(HiddenKeys.CARRIED, earlier))) {
-                VersionVector vv = version.vv(earlier.vv());
-                if (inherited.stream().noneMatch(later -> vv.isAtMost(later.vv(copy.vv())))) {
-                    inherited.add(version.detachedFrom(earlier));
-                }
-            }
-        }
+        inherit(inherited, copy, base.record(key), stored -> SignedVersion.of(base, stored));
+        inherit(inherited, copy, before.carried(key), old -> before.signedVersions(new Copy(HiddenKeys.CARRIED, old)));
+        inherit(inherited, copy, before.deliveredCopy(key), old -> before.deliveredSignatures(key));
         return inherited.stream()
-                .filter(version -> version.vv(copy.vv()).isAtMost(copy.vv()))
                 .limit(SyncThreshold.SIGNED_VERSIONS_PER_DOCUMENT.value())
                 .toList();
+    }
+
+    private static void inherit(
+            List<SignedVersion> inherited,
+            Record copy,
+            @Nullable Record source,
+            Function<Record, List<SignedVersion>> versionsOf) {
+        if (source == null) {
+            return;
+        }
+        for (SignedVersion version : versionsOf.apply(source)) {
+            VersionVector vv = version.vv(source.vv());
+            if (vv.isAtMost(copy.vv()) && inherited.stream().noneMatch(later -> vv.isAtMost(later.vv(copy.vv())))) {
+                inherited.add(version.isCurrent() && vv.equals(copy.vv()) ? version : version.detachedFrom(source));
+            }
+        }
     }
 
     private void retain(int user, DocumentKey key, Encoded copy, Function<Record, byte[]> orderValue) {
@@ -271,28 +273,33 @@ public final class HiddenCopyWriter {
         if (events.isEmpty() && isPartial) {
             return;
         }
+        DeliveredEviction joined = mayJoin(earlier, author) ? earlier : null;
+        Record written = keep.hasCopy() ? writeCopy(key, versions, joined) : null;
         DeliveredEviction.Copy copy = DeliveredEviction.Copy.NONE;
-        if (keep.hasCopy()) {
-            copy = writeCopy(
-                    key,
-                    versions,
-                    mayJoin(earlier, author) ? earlier : null,
-                    keep.extent() == KeptEviction.Extent.DOCUMENT_AND_BLOBS);
+        if (written != null) {
+            boolean addsBlobs = keep.extent() == KeptEviction.Extent.DOCUMENT_AND_BLOBS;
+            List<AttachmentId> blobs = confirmedBlobs(written, addsBlobs ? versions : List.of(), joined);
+            copy = describe(key, DeliveredEviction.Copy.of(written), blobs);
         } else if (isPartial && earlier != null) {
             copy = describe(key, earlier.copy(), earlier.copy().blobs());
         }
         givenUp.remove(key);
-        delivered.replace(
-                key,
-                earlier,
+        DeliveredEviction entry =
                 new DeliveredEviction(
                         key,
                         isPartial && earlier != null ? earlier.evictedAtMs() : keep.wallMs(),
                         Math.max(keep.commit(), earlier == null ? 0 : earlier.commit()),
-                        keep.isAtServer() || (earlier != null && earlier.isAtServer()),
+                        keep.hasDeliveredWork() || (earlier != null && earlier.hasDeliveredWork()),
                         beyond(events, copy.version()),
                         copy,
-                        earlier != null && (author == null || isPartial) ? earlier.author() : author));
+                        earlier != null && (author == null || isPartial) ? earlier.author() : author);
+        delivered.replace(key, earlier, entry);
+        if (written != null && entry.isRelayed()) {
+            List<SignedVersion> signed = signedVersionsOf(written);
+            if (earlier != null || !signed.isEmpty()) {
+                before.putDeliveredSignatures(key, signed).writeTo(batch, commit);
+            }
+        }
     }
 
     /** The present user's next write may continue from the new copy, and must not show a former user's values that way. */
@@ -323,27 +330,28 @@ public final class HiddenCopyWriter {
                 .reduce(VersionVector.EMPTY, VersionVector::join);
     }
 
-    private DeliveredEviction.Copy writeCopy(
-            DocumentKey key, List<Record> versions, @Nullable DeliveredEviction earlier, boolean addsBlobs) {
+    private Record writeCopy(DocumentKey key, List<Record> versions, @Nullable DeliveredEviction earlier) {
         Document document = versions.getFirst().document();
         versions.stream().skip(1).forEach(other -> mergeIfFits(document, other));
         if (earlier != null && !earlier.copy().version().isAtMost(document.vv())) {
             mergeIfFits(document, deliveredCopy(key));
         }
-        Record copy = put(HiddenKeys.DELIVERED, key, encoder.apply(document));
+        return put(HiddenKeys.DELIVERED, key, encoder.apply(document));
+    }
+
+    /** Returns the blobs that a new delivered copy takes over from the evicted versions and from the earlier copy. */
+    private List<AttachmentId> confirmedBlobs(Record copy, List<Record> versions, @Nullable DeliveredEviction earlier) {
         List<AttachmentId> blobs = new ArrayList<>();
         for (AttachmentId id : References.of(copy)) {
             // The eviction drops the marks of unconfirmed tokens, so only confirmed tokens may still grant access.
-            boolean isConfirmed = addsBlobs
-                            && versions.stream()
-                                    .anyMatch(version -> References.of(version).contains(id))
-                    ? !ReferenceTrust.isUnconfirmed(base, id, key)
+            boolean isConfirmed = versions.stream().anyMatch(version -> References.of(version).contains(id))
+                    ? !ReferenceTrust.isUnconfirmed(base, id, copy.key())
                     : earlier != null && earlier.copy().blobs().contains(id);
             if (isConfirmed) {
                 blobs.add(id);
             }
         }
-        return describe(key, DeliveredEviction.Copy.of(copy), blobs);
+        return blobs;
     }
 
     /** Returns the copy with those of the blobs that are complete here, and that the app has not given up. */
@@ -369,10 +377,10 @@ public final class HiddenCopyWriter {
         }
     }
 
-    /** Moves a delivered copy to a user, whose retained copy it joins. One that no server has had is carried. */
+    /** Moves a delivered copy to a user, whose retained copy it joins. One without this device's delivered work is carried. */
     public void redeliver(DocumentKey key, int user, long wallMs) {
         DeliveredEviction entry = Objects.requireNonNull(before.delivered(key));
-        Record undelivered = entry.isAtServer() ? before.get(user, key) : before.carried(key);
+        Record undelivered = entry.hasDeliveredWork() ? before.get(user, key) : before.carried(key);
         Document document = undelivered == null ? new Document() : undelivered.document();
         document.merge(deliveredCopy(key).document().extract(Known.NOTHING), Arrivals.PENDING);
 
@@ -385,7 +393,7 @@ public final class HiddenCopyWriter {
             }
         }
         delivered.replace(key, entry, entry.with(DeliveredEviction.Copy.NONE));
-        if (entry.isAtServer()) {
+        if (entry.hasDeliveredWork()) {
             retain(user, key, encoder.apply(document), stored -> new byte[0]);
         } else {
             carry(key, encoder.apply(document), wallMs);

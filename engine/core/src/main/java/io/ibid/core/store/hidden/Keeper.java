@@ -2,6 +2,7 @@ package io.ibid.core.store.hidden;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.hidden.HiddenCopies.Copy;
 import io.ibid.core.store.hidden.KeptEviction.Extent;
@@ -24,8 +25,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which data one change keeps of the delivered documents that it evicts. In total it keeps at most what the
- * {@link KeepingPolicy} allows, and nothing on a full disk. Confined to the holder of the write lock.
+ * Decides which data one change keeps of the delivered documents that it evicts. It keeps at most what the
+ * {@link KeepingPolicy} allows of this device's work, as much again of what it has relayed, and nothing on a full disk. Confined to the holder of the write lock.
  */
 public final class Keeper {
     /** The approximate size of an entry without a copy. */
@@ -37,6 +38,7 @@ public final class Keeper {
     private final long wallMs;
     private final Image image;
     private final DeliveryStatus delivery;
+    private final Custody custody;
 
     /** Read on first use. */
     private @Nullable Permissions permissions;
@@ -50,8 +52,11 @@ public final class Keeper {
     /** Read on first use. */
     private @Nullable LocalAuthors authors;
 
-    private long documents;
-    private long copyBytes;
+    private final Budget own = new Budget();
+
+    /** Relayed documents must not displace own ones that the change evicts later. */
+    private final Budget relayed = new Budget();
+
     private long freeBytes;
     private boolean isDiskFull;
 
@@ -59,6 +64,7 @@ public final class Keeper {
         this.image = image;
         this.wallMs = wallMs;
         this.delivery = delivery;
+        this.custody = new Custody(image, delivery);
     }
 
     /** Whether the next write of an evicted document continues from this copy of it. */
@@ -74,7 +80,7 @@ public final class Keeper {
     }
 
     private @Nullable KeptEviction withCopy(@Nullable KeptEviction kept, Record record) {
-        if ((kept != null && kept.hasCopy()) || !tryReserve(record.sizeBytes())) {
+        if ((kept != null && kept.hasCopy()) || !own.tryReserve(record.sizeBytes())) {
             return kept;
         }
         return new KeptEviction(wallMs, kept == null ? 0 : kept.commit(), kept != null, Extent.DOCUMENT);
@@ -87,7 +93,7 @@ public final class Keeper {
      */
     public @Nullable KeptEviction ofGivenUp(DocumentKey key, long lastCommitMax) {
         long deliveredUpTo = Math.min(lastCommitMax, delivery.settledUpTo(key));
-        return delivery.endsAtServer(key.collection()) && deliveredUpTo > 0 && tryReserve(0)
+        return delivery.endsAtServer(key.collection()) && deliveredUpTo > 0 && own.tryReserve(0)
                 ? new KeptEviction(wallMs, deliveredUpTo, true, Extent.EARLIER_EVENTS)
                 : null;
     }
@@ -98,8 +104,11 @@ public final class Keeper {
         if (delivery.lacksServer(key.collection())) {
             return record.isLocalSeed() ? null : keepForFirstServer(key, record.sizeBytes());
         }
-        if (!delivery.endsAtServer(key.collection()) || !wasDeliveredFromHere(record)) {
+        if (!delivery.endsAtServer(key.collection())) {
             return null;
+        }
+        if (!wasDeliveredFromHere(record)) {
+            return wasRelayed(record) ? keepRelayed(key, record.commit(), record.sizeBytes()) : null;
         }
         // A server may acknowledge a later commit without storing its token, which would then look like a rollback.
         long written = delivery.answersForAllAuthors()
@@ -110,12 +119,32 @@ public final class Keeper {
     }
 
     private boolean wasDeliveredFromHere(Record record) {
-        ChangeValue entry = ChangeValue.of(image, record);
-        if (!delivery.answersForAllAuthors()) {
-            return entry.lastOwnCommit(record) > 0;
+        return delivery.answersForAllAuthors()
+                ? !isFromServer(record)
+                : ChangeValue.of(image, record).lastOwnCommit(record) > 0;
+    }
+
+    /** Whether a neighbour has brought the version, and a server has acknowledged it to this device. */
+    private boolean wasRelayed(Record record) {
+        if (!delivery.hasHadNeighbours()) {
+            return false;
         }
-        StoreId origin = entry.origin(image.names());
-        return origin == null || !delivery.endsAt(origin, record.key().collection());
+        ChangeValue entry = ChangeValue.of(image, record);
+        if (isFromServer(record)) {
+            return !entry.signed().isEmpty() && hasArrivedBeforeItsSignature(record);
+        }
+        return entry.isReceived() && delivery.isSettled(record, record.commit()) && !custody.mustCarry(record);
+    }
+
+    /** A server returns its signature to the reader that has delivered a version, and so becomes the version's origin. */
+    private static boolean hasArrivedBeforeItsSignature(Record record) {
+        Arrivals arrivals = record.document().arrivals();
+        return IntStream.range(0, arrivals.size()).allMatch(i -> arrivals.commit(i) < record.commit());
+    }
+
+    private boolean isFromServer(Record record) {
+        StoreId origin = ChangeValue.of(image, record).origin(image.names());
+        return origin != null && delivery.endsAt(origin, record.key().collection());
     }
 
     /** Returns what to keep of retained copies that a remote peer has confirmed, or null for nothing. */
@@ -136,8 +165,11 @@ public final class Keeper {
         if (delivery.lacksServer(key.collection())) {
             return keepForFirstServer(key, bytes);
         }
-        if (!delivery.endsAtServer(key.collection()) || copies.stream().allMatch(this::isOnlyOfOtherDevices)) {
+        if (!delivery.endsAtServer(key.collection())) {
             return null;
+        }
+        if (copies.stream().allMatch(this::isOnlyOfOtherDevices)) {
+            return keepRelayed(key, image.head().commit(), bytes);
         }
         if (copies.stream().anyMatch(this::isForbiddenDeletion)) {
             // An earlier login may have delivered the deletion. Its version then lets the device list a loss.
@@ -147,7 +179,13 @@ public final class Keeper {
         return keep(key, image.head().commit(), bytes, users -> users.ofCopies(copies));
     }
 
-    /** Such a copy would take the space of this device's own, and its author keeps one anyway. */
+    /** The device that has written the version may be gone by the time that a server loses it. */
+    private @Nullable KeptEviction keepRelayed(DocumentKey key, long commit, long bytes) {
+        return mayRead(key) && relayed.fits(bytes) && relayed.tryReserve(bytes)
+                ? new KeptEviction(wallMs, commit, false, Extent.DOCUMENT_AND_BLOBS)
+                : null;
+    }
+
     private boolean isOnlyOfOtherDevices(Copy copy) {
         if (!copy.isCarried()) {
             return false;
@@ -161,7 +199,7 @@ public final class Keeper {
 
     /** A neighbour has the version, but may be gone by the time that this device connects to its first server. */
     private @Nullable KeptEviction keepForFirstServer(DocumentKey key, long bytes) {
-        return mayKeepCopy(key, bytes) && tryReserve(bytes)
+        return mayKeepCopy(key, bytes) && own.tryReserve(bytes)
                 ? new KeptEviction(wallMs, 0, false, Extent.DOCUMENT)
                 : null;
     }
@@ -179,25 +217,24 @@ public final class Keeper {
     }
 
     private boolean mayKeepCopy(DocumentKey key, long bytes) {
+        return own.fits(bytes) && mayRead(key);
+    }
+
+    private boolean mayRead(DocumentKey key) {
         if (permissions == null) {
             permissions = LoginTable.presentPermissions(image);
         }
-        return isWithinPolicy(bytes) && permissions.mayRead(key.collection(), key.id());
-    }
-
-    private boolean isWithinPolicy(long bytes) {
-        KeepingPolicy policy = delivery.keeping();
-        return policy.periodMs() > 0 && copyBytes + bytes <= policy.bytesMax();
+        return permissions.mayRead(key.collection(), key.id());
     }
 
     private @Nullable KeptEviction keep(
             DocumentKey key, long commit, long bytes, Function<LocalAuthors, @Nullable String> author) {
         boolean isForLogin = mayKeepCopy(key, bytes);
-        if (!isForLogin && !(isWithinPolicy(bytes) && isSignableForFormerUser(key, author))) {
+        if (!isForLogin && !(own.fits(bytes) && isSignableForFormerUser(key, author))) {
             return keepVersion(commit);
         }
         Extent extent = isForLogin ? Extent.DOCUMENT_AND_BLOBS : Extent.DOCUMENT;
-        return tryReserve(bytes) ? new KeptEviction(wallMs, commit, true, extent) : null;
+        return own.tryReserve(bytes) ? new KeptEviction(wallMs, commit, true, extent) : null;
     }
 
     private boolean isSignableForFormerUser(DocumentKey key, Function<LocalAuthors, @Nullable String> author) {
@@ -209,23 +246,39 @@ public final class Keeper {
     }
 
     private @Nullable KeptEviction keepVersion(long commit) {
-        return tryReserve(0) ? new KeptEviction(wallMs, commit, true, Extent.VERSION) : null;
+        return own.tryReserve(0) ? new KeptEviction(wallMs, commit, true, Extent.VERSION) : null;
     }
 
     /** Returns the writes that must accompany what has been kept. */
     public List<SidePut> puts() {
-        return documents == 0 ? List.of() : delivery.acknowledgementsAtEviction();
+        return own.documents + relayed.documents == 0 ? List.of() : delivery.acknowledgementsAtEviction();
     }
 
-    /** Counts one more entry, with a copy of this size, if both fit. */
-    private boolean tryReserve(long bytes) {
-        if (StoreThreshold.DELIVERED_EVICTION_DOCUMENTS.isReachedBy(documents)
-                || !hasSpace(delivery.keeping(), copyBytes + bytes + (documents + 1) * ENTRY_BYTES)) {
-            return false;
+    /** Counts the entries that the change has kept so far. */
+    private final class Budget {
+        private long documents;
+        private long copyBytes;
+
+        /** Whether the policy allows one more copy of this size. */
+        boolean fits(long bytes) {
+            KeepingPolicy policy = delivery.keeping();
+            return policy.periodMs() > 0 && copyBytes + bytes <= policy.bytesMax();
         }
-        documents++;
-        copyBytes += bytes;
-        return true;
+
+        /** Counts one more entry, with a copy of this size, if the count and the disk allow it. */
+        boolean tryReserve(long bytes) {
+            if (StoreThreshold.DELIVERED_EVICTION_DOCUMENTS.isReachedBy(documents)
+                    || !hasSpace(delivery.keeping(), own.diskBytes() + relayed.diskBytes() + bytes + ENTRY_BYTES)) {
+                return false;
+            }
+            documents++;
+            copyBytes += bytes;
+            return true;
+        }
+
+        long diskBytes() {
+            return copyBytes + documents * ENTRY_BYTES;
+        }
     }
 
     private WriteRightsHistory rightsHistory() {

@@ -7,9 +7,9 @@ import io.ibid.core.value.ByteWriter;
  * Tells the {@link HiddenCopyWriter} what to record of an evicted version as a {@link DeliveredEviction}.
  *
  * @param commit a server has the version if its resume token has reached this commit
- * @param isAtServer whether a server has acknowledged the version
+ * @param hasDeliveredWork whether a server has acknowledged changes of this device in the version
  */
-public record KeptEviction(long wallMs, long commit, boolean isAtServer, Extent extent) {
+public record KeptEviction(long wallMs, long commit, boolean hasDeliveredWork, Extent extent) {
     public enum Extent {
         /** The version of this store's events up to the commit. The app has given up the later ones. */
         EARLIER_EVENTS,
@@ -23,7 +23,7 @@ public record KeptEviction(long wallMs, long commit, boolean isAtServer, Extent 
     }
 
     public void write(ByteWriter out) {
-        out.zigzag(wallMs).varint(commit).u8(isAtServer ? 1 : 0).text(extent.name());
+        out.zigzag(wallMs).varint(commit).u8(hasDeliveredWork ? 1 : 0).text(extent.name());
     }
 
     public static KeptEviction read(ByteReader in) {

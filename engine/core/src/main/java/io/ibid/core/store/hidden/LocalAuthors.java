@@ -40,9 +40,12 @@ public final class LocalAuthors {
         }
         String marked = ofMark(record.vv());
         long commit = ChangeValue.of(image, record).lastOwnCommit(record);
-        return marked != null || commit == 0
-                ? marked
-                : idOf(user -> !Absences.of(image, user.number()).contains(commit));
+        return marked != null || commit == 0 ? marked : ofCommit(commit);
+    }
+
+    /** Returns the id of the user who was logged in at a commit, or null if the store does not know it. */
+    public @Nullable String ofCommit(long commit) {
+        return idOf(user -> !Absences.of(image, user.number()).contains(commit));
     }
 
     /** As {@link #ofStored}, for the retained copies of one document. */

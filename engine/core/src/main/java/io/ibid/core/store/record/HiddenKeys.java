@@ -29,6 +29,7 @@ public final class HiddenKeys {
     public static final byte DELIVERY = 13;
     public static final byte MIGRATED = 14;
     public static final byte MERGE_MARK = 15;
+    public static final byte DELIVERED_SIGNATURES = 16;
 
     /** The holder of the delivered copies. The number of a user is a holder too. */
     public static final int DELIVERED = Integer.MAX_VALUE;

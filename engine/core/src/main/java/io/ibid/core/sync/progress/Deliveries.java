@@ -104,6 +104,7 @@ public final class Deliveries implements DeliveryStatus {
 
     private volatile Supplier<KeepingPolicy> keeping = () -> KeepingPolicy.NONE;
     private BiConsumer<PeerKey, ServerLoss> rollbackListener = (server, loss) -> {};
+    private Consumer<List<DocumentKey>> blockListener = documents -> {};
 
     /** Counts the signs that a remote peer has lost commits. Each one voids the confirmations from before it. */
     private long rollbacks;
@@ -648,6 +649,16 @@ public final class Deliveries implements DeliveryStatus {
     }
 
     // ---- retained documents
+
+    /** Sets the listener for {@link #onCopiesBlocked}. */
+    public void whenCopiesAreBlocked(Consumer<List<DocumentKey>> listener) {
+        blockListener = listener;
+    }
+
+    /** Called when a server lacks the retained copies of these distinct documents, and refuses them or may not get them. */
+    public void onCopiesBlocked(List<DocumentKey> documents) {
+        blockListener.accept(documents);
+    }
 
     /**
      * Drops retained copies that are delivered, in several commits if there are many.

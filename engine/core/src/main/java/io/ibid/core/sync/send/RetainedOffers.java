@@ -438,11 +438,22 @@ final class RetainedOffers {
 
     /** Handles a NEED, with which the remote peer has dropped all entries of these documents from the unit. */
     void on(Message.Need need) {
+        List<DocumentKey> blocked = new ArrayList<>();
         for (Message.NeededDocument wanted : need.documents()) {
             Offer offer = closed.remove(wanted.key());
+            if (offer != null && offer.step == Step.OWN_EVENTS_DIGEST) {
+                blocked.add(wanted.key());
+            }
             if (offer != null && offer.step != Step.SECOND_DIGEST) {
                 queued.put(wanted.key(), wanted.vector().isEmpty() ? Step.COPY_IF_SELECTED : Step.COPY);
             }
+        }
+        reportBlocked(blocked);
+    }
+
+    private void reportBlocked(List<DocumentKey> documents) {
+        if (remote.isServer() && !documents.isEmpty()) {
+            deliveries.onCopiesBlocked(documents);
         }
     }
 
@@ -454,15 +465,18 @@ final class RetainedOffers {
      */
     Set<DocumentKey> on(Message.Refused report) {
         Set<DocumentKey> ofOthers = new TreeSet<>();
+        List<DocumentKey> blocked = new ArrayList<>();
         for (Message.Refusal refusal : report.documents()) {
             Offer offer = closed.remove(refusal.key());
             if (offer != null) {
                 refused.put(refusal.key(), offer);
+                blocked.add(refusal.key());
                 if (offer.isOfOthers) {
                     ofOthers.add(refusal.key());
                 }
             }
         }
+        reportBlocked(blocked);
         if (report.isTruncated() && !closed.isEmpty()) {
             // Any other offer may have been refused too. The next round has fewer refusals, and will show that.
             closed.clear();
