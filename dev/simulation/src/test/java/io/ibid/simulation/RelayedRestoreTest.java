@@ -1,11 +1,15 @@
 package io.ibid.simulation;
 
+import static io.ibid.simulation.AttachmentLab.bytes;
 import static io.ibid.simulation.CrewLab.ORDERS;
 import static io.ibid.simulation.CrewLab.database;
 import static io.ibid.simulation.CrewLab.total;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.attachment.store.Blob;
+import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.hidden.DeliveredEviction;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.Tuning;
@@ -17,6 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A colleague's tablet has delivered Bob's sale and evicted it. Bob's tablet is gone, and the server is restored. */
 class RelayedRestoreTest {
@@ -106,6 +111,53 @@ class RelayedRestoreTest {
         crew.assertQuiet();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"purser", "ann"})
+    void the_sale_returns_although_the_server_has_changed_it(String colleague) {
+        SimulatedPeer tablet = receive(colleague, SALE);
+        crew.connect(tablet, server);
+        lab.write(server, t -> Lab.set(t, ORDERS, SALE, "status", "booked"));
+        lab.run(2_000);
+        lab.unsubscribe(tablet, CrewLab.QUERIES[0]);
+        evict(tablet, SALE);
+        crew.disconnect(tablet, server);
+
+        restoreAndConnect(tablet, true);
+
+        assertThat(List.of(total(server, SALE), Lab.field(server, ORDERS, SALE, "status")))
+                .containsExactly("300", "booked");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"purser", "ann"})
+    void the_sales_photo_returns_without_becoming_the_colleagues_work(String colleague) {
+        SimulatedPeer tablet = crew.tablet(colleague);
+        SimulatedPeer bobs = crew.tablet("bob", tablet);
+        Blob photo = crew.shops.attachments.add(bobs, bytes(50_000));
+        crew.shops.attachments.refer(bobs, ORDERS, SALE, photo);
+        lab.run(2_000);
+        crew.shops.attachments.fetch(tablet, photo);
+        lab.run(2_000);
+        bobs.die(false);
+        crew.connect(tablet, server);
+        assertThat(AttachmentLab.read(server, photo.id())).isEqualTo(bytes(50_000));
+        lab.unsubscribe(tablet, CrewLab.QUERIES[0]);
+        evict(tablet, SALE);
+        crew.disconnect(tablet, server);
+        server.die(false);
+        server.restore(backup.copy(2), /* isNoticed= */ true);
+        lab.start(server, List.of());
+
+        database(tablet).sync().connect(server.address());
+        while (database(tablet).sync().status().undeliveredWork().isEmpty()) {
+            lab.time.runUntil(lab.time.nowUs() + 1);
+        }
+        assertThat(database(tablet).sync().status().undeliveredWork()).allMatch(Undelivered::isCarried);
+
+        lab.run(20_000);
+        assertThat(AttachmentLab.read(server, photo.id())).isEqualTo(bytes(50_000));
+    }
+
     @Test
     void a_document_that_came_from_the_server_leaves_no_copy() {
         crew.sell(crew.tablet("bob", server), SALE, 300);
@@ -141,6 +193,27 @@ class RelayedRestoreTest {
 
         assertThat(keptCopies(tablet)).isEmpty();
         crew.assertQuiet();
+    }
+
+    @Test
+    void a_crash_after_the_drop_only_postpones_the_erasure() {
+        SimulatedPeer tablet = deliverAndEvict("ann", true);
+        tablet.logIn(crew.grant("dan", SimulatedAuthority.permit("notes", "true", "true"), HOUR_MS));
+        while (!keptCopies(tablet).isEmpty()) {
+            lab.time.runUntil(lab.time.nowUs() + 1);
+        }
+        assertThat(isErasureDue(tablet)).isTrue();
+
+        crew.restart(tablet);
+        lab.run(2_000);
+
+        assertThat(isErasureDue(tablet)).isFalse();
+    }
+
+    private static boolean isErasureDue(SimulatedPeer tablet) {
+        try (Published now = database(tablet).published()) {
+            return LoginTable.isErasureDue(now.image());
+        }
     }
 
     @Test

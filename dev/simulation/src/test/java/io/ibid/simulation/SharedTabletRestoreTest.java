@@ -171,7 +171,12 @@ class SharedTabletRestoreTest {
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void the_lost_order_is_listed_under_its_author_while_it_is_part_of_a_refused_edit(
             boolean isRefusedFirst, boolean isNoticed) {
-        SimulatedPeer tablet = deliver(DAY_MS, false);
+        SimulatedPeer tablet = crew.tablet("cat", server);
+        logIn(tablet, "bob");
+        lab.run(2_000);
+        crew.sell(tablet, ORDER, 300);
+        assertThat(total(server, ORDER)).isEqualTo("300");
+        crew.disconnect(tablet, server);
         logIn(tablet, "ann");
         lab.write(tablet, t -> Lab.set(t, ORDERS, ORDER, "note", "paid"));
         logIn(tablet, "bob");

@@ -130,7 +130,7 @@ public final class Trimming {
      * that user's permit is valid. Calls back with null, or with the failure.
      */
     public void dropForbidden(Consumer<@Nullable Throwable> done) {
-        if (totals().documents() == 0) {
+        if (totals().documents() == 0 && !isErasureDue()) {
             done.accept(null);
         } else {
             enqueue(new Pass(Reason.LOGIN, done));
@@ -148,6 +148,14 @@ public final class Trimming {
         } catch (IbidException unreadable) {
             log.debug("Reading the totals of the delivered evictions failed: {}", unreadable.getMessage());
             return new Size(1, 1);
+        }
+    }
+
+    /** Whether a pass has dropped unreadable copies, and has ended before it erased them. */
+    @RetriedOnFullHeap
+    private boolean isErasureDue() {
+        try (Published now = published.get()) {
+            return LoginTable.isErasureDue(now.image());
         }
     }
 
@@ -236,6 +244,7 @@ public final class Trimming {
                 }
                 login = LoginTable.presentPermissions(image);
                 authors = new LocalAuthors(image);
+                mustErase = LoginTable.isErasureDue(image);
             }
             stored.sort(DROP_ORDER);
             KeepingPolicy limits = policy.get();
@@ -269,7 +278,7 @@ public final class Trimming {
                     steps.add(new Step(before.get(i), after.get(i)));
                 }
             }
-            // An entry without a copy counts too: a crash may have come between dropping the copy and erasing it.
+            // An entry without a copy counts too, since the files may still have that copy.
             mustErase |= reason == Reason.LOGIN
                     && stored.stream()
                             .map(DeliveredEviction::key)
@@ -301,7 +310,7 @@ public final class Trimming {
         @RetriedOnFullHeap
         private void writePage(int first) {
             List<Step> page = steps.subList(first, Math.min(steps.size(), first + PAGE_DOCUMENTS));
-            writer.submit(head -> write(head, page), decided -> {
+            writer.submit(head -> write(head, page, mustErase), decided -> {
                 if (decided instanceof Decided.Failed(Throwable cause)) {
                     end(cause);
                     return;
@@ -320,7 +329,20 @@ public final class Trimming {
 
         @RetriedOnFullHeap
         private void erase() {
-            env.offload().run(() -> env.durable().erase(List.of(new byte[] {HiddenKeys.TABLE})), this::end);
+            env.offload().run(() -> env.durable().erase(List.of(new byte[] {HiddenKeys.TABLE})), this::onErased);
+        }
+
+        @RetriedOnFullHeap
+        private void onErased(@Nullable Throwable failure) {
+            if (failure != null) {
+                end(failure);
+                return;
+            }
+            writer.submit(
+                    head -> LoginTable.isErasureDue(head.newest().image())
+                            ? head.localState(List.of(LoginTable.putErasureDue(false)))
+                            : Change.NOTHING,
+                    decided -> end(decided.failure()));
         }
 
         private void eraseAndEnd() {
@@ -384,7 +406,7 @@ public final class Trimming {
     }
 
     /** Skips the documents that were evicted or sent again since the plan. */
-    private static Change write(Head head, List<Step> page) {
+    private static Change write(Head head, List<Step> page, boolean mustErase) {
         HiddenCopies evictions = new HiddenCopies(head.newest().image());
         List<SidePut> puts = new ArrayList<>();
         DeliveredEditor editor = new DeliveredEditor(head.newest().image(), puts::add);
@@ -394,6 +416,9 @@ public final class Trimming {
             }
         }
         editor.finish();
+        if (mustErase) {
+            puts.add(LoginTable.putErasureDue(true));
+        }
         return puts.isEmpty() ? Change.NOTHING : head.localState(puts);
     }
 }

@@ -173,7 +173,8 @@ final class UndeliveredBlobs {
             Published newest, AttachmentId id, Predicate<DocumentKey> accepts, List<SidePut> puts) {
         UndeliveredBlobTable entries = new UndeliveredBlobTable(newest.image());
         References.first(newest.image(), id, DocumentKey::isUserCollection, document -> {
-            Record record = newest.recordOrRetained(document);
+            Record held = newest.recordOrRetained(document);
+            Record record = held == null ? newest.retained().carried(document) : held;
             if (record != null
                     && !record.isLocalSeed()
                     && accepts.test(document)

@@ -628,7 +628,8 @@ public final class Apply {
         }
         VersionVector vv = held.document().vv();
         boolean isMerged = held.origin() == 0
-                && (before.isReceived() || SignedVersion.join(held.signed(), vv).equals(vv));
+                ? before.isReceived() || SignedVersion.join(held.signed(), vv).equals(vv)
+                : before.isMerged() || (before.isReceived() && before.origin() != held.origin());
         long ownCommit = held.record() == null ? ownCommit(key, null) : before.lastOwnCommit(held.record());
         return new ChangeValue(false, held.origin(), isMerged, ownCommit, signed);
     }

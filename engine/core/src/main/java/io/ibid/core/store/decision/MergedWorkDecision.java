@@ -12,7 +12,6 @@ import io.ibid.core.store.hidden.HiddenCopies;
 import io.ibid.core.store.hidden.HiddenCopies.Copy;
 import io.ibid.core.store.hidden.LocalAuthors;
 import io.ibid.core.store.image.Absences;
-import io.ibid.core.store.image.FormerIdentities;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.DocumentKey;
@@ -51,7 +50,8 @@ public record MergedWorkDecision(List<DocumentKey> blocked) implements Decision 
     /** Returns the events of earlier users that only a later user's copy has, or null if there are none. */
     private static @Nullable DeliveredEviction earlierWork(Head head, List<Copy> copies) {
         Image image = head.newest().image();
-        Predicate<Actor> isOwn = FormerIdentities.actors(image);
+        // A server says nothing about a former store id's events in a document that the login may not read.
+        Predicate<Actor> isOwn = image.identity().actors();
         VersionVector events = VersionVector.EMPTY;
         long commit = 0;
         for (Copy copy : copies.stream().filter(each -> !each.isCarried()).toList()) {
@@ -78,7 +78,7 @@ public record MergedWorkDecision(List<DocumentKey> blocked) implements Decision 
                 /* hasDeliveredWork= */ true,
                 events,
                 DeliveredEviction.Copy.NONE,
-                new LocalAuthors(image).ofCommit(commit));
+                new LocalAuthors(image).of(events, commit));
     }
 
     /** An event that another copy has too may be undelivered, and sync offers it with that copy. */

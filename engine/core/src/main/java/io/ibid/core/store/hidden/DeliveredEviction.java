@@ -68,10 +68,10 @@ public record DeliveredEviction(
         return new DeliveredEviction(key, evictedAtMs, commit, hasDeliveredWork, uncopied, other, author);
     }
 
-    /** Adds further delivered work, of which there is no copy. */
+    /** Adds further delivered work, of which there is no copy. An existing copy keeps its age and its author. */
     public DeliveredEviction withUncopied(DeliveredEviction work) {
-        return new DeliveredEviction(
-                key, work.evictedAtMs, Math.max(commit, work.commit), true, uncopied.join(work.uncopied), copy, work.author);
+        DeliveredEviction label = hasCopy() ? this : work;
+        return new DeliveredEviction(key, label.evictedAtMs, Math.max(commit, work.commit), true, uncopied.join(work.uncopied), copy, label.author);
     }
 
     public DeliveredEviction withoutBlobs() {

@@ -116,9 +116,10 @@ public final class HiddenCopyWriter {
         if (source == null) {
             return;
         }
+        List<SignedVersion> ofLaterSources = List.copyOf(inherited);
         for (SignedVersion version : versionsOf.apply(source)) {
             VersionVector vv = version.vv(source.vv());
-            if (vv.isAtMost(copy.vv()) && inherited.stream().noneMatch(later -> vv.isAtMost(later.vv(copy.vv())))) {
+            if (vv.isAtMost(copy.vv()) && ofLaterSources.stream().noneMatch(later -> vv.isAtMost(later.vv(copy.vv())))) {
                 inherited.add(version.isCurrent() && vv.equals(copy.vv()) ? version : version.detachedFrom(source));
             }
         }
@@ -133,6 +134,10 @@ public final class HiddenCopyWriter {
         ReferenceTrust.retain(base, batch, now);
         Set<AttachmentId> known = HiddenCopies.references(before.copies(key));
         known.addAll(References.of(base.record(key)));
+        DeliveredEviction relayed = user == HiddenKeys.CARRIED ? before.delivered(key) : null;
+        if (relayed != null && relayed.isRelayed()) {
+            known.addAll(References.of(before.deliveredCopy(key))); // a colleague's blob is no work of the present user
+        }
         Record changed = before.copies(key).isEmpty() ? base.record(key) : null;
         new UndeliveredBlobTable(base).write(batch, commit, known, changed, now, true);
     }

@@ -2,7 +2,6 @@ package io.ibid.core.store.hidden;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Actor;
-import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.hidden.HiddenCopies.Copy;
 import io.ibid.core.store.hidden.KeptEviction.Extent;
@@ -124,22 +123,15 @@ public final class Keeper {
                 : ChangeValue.of(image, record).lastOwnCommit(record) > 0;
     }
 
-    /** Whether a neighbour has brought the version, and a server has acknowledged it to this device. */
+    /** Whether a neighbour has brought a version, which a server has since acknowledged, signed or changed. */
     private boolean wasRelayed(Record record) {
         if (!delivery.hasHadNeighbours()) {
             return false;
         }
         ChangeValue entry = ChangeValue.of(image, record);
-        if (isFromServer(record)) {
-            return !entry.signed().isEmpty() && hasArrivedBeforeItsSignature(record);
-        }
-        return entry.isReceived() && delivery.isSettled(record, record.commit()) && !custody.mustCarry(record);
-    }
-
-    /** A server returns its signature to the reader that has delivered a version, and so becomes the version's origin. */
-    private static boolean hasArrivedBeforeItsSignature(Record record) {
-        Arrivals arrivals = record.document().arrivals();
-        return IntStream.range(0, arrivals.size()).allMatch(i -> arrivals.commit(i) < record.commit());
+        return isFromServer(record)
+                ? entry.isMerged()
+                : entry.isReceived() && delivery.isSettled(record, record.commit()) && !custody.mustCarry(record);
     }
 
     private boolean isFromServer(Record record) {

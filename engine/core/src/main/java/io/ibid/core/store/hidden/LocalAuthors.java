@@ -38,14 +38,15 @@ public final class LocalAuthors {
         if (presentSince == 0) {
             return idOf(user -> user.number() == present);
         }
-        String marked = ofMark(record.vv());
-        long commit = ChangeValue.of(image, record).lastOwnCommit(record);
-        return marked != null || commit == 0 ? marked : ofCommit(commit);
+        return of(record.vv(), ChangeValue.of(image, record).lastOwnCommit(record));
     }
 
-    /** Returns the id of the user who was logged in at a commit, or null if the store does not know it. */
-    public @Nullable String ofCommit(long commit) {
-        return idOf(user -> !Absences.of(image, user.number()).contains(commit));
+    /** As {@link #ofStored}, for events of which this store has written the last in a commit, or none if that is 0. */
+    public @Nullable String of(VersionVector events, long commit) {
+        String marked = ofMark(events);
+        return marked != null || commit == 0
+                ? marked
+                : idOf(user -> !Absences.of(image, user.number()).contains(commit));
     }
 
     /** As {@link #ofStored}, for the retained copies of one document. */

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The value of an entry of the change index. Immutable.
  *
  * @param origin the number of the store that brought the change, 0 for none
- * @param isMerged whether the document is a merge of versions from several stores, none of which had all of it, and of
- *     no local one
+ * @param isMerged whether several stores have brought versions of the document. Without an origin, none of them had all of
+ *     it, and no version was local
  * @param ownCommit the commit of this store's last write, if remote changes have followed it; otherwise 0. The document
  *     itself does not record the commit of a write that is overwritten
  * @param signed the signed versions that a device passes on

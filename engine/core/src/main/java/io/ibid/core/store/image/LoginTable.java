@@ -27,6 +27,7 @@ public final class LoginTable {
     private static final String USERS_LOST = "users lost at";
     private static final String PRESENT_SINCE = "user since";
     private static final String FORMER_WORK_DUE = "former work due";
+    private static final String ERASURE_DUE = "erasure due";
 
     private static final String FORMER_RIGHTS = "former rights";
     private static final String FORMER_SET_RULES = "former set rules";
@@ -165,6 +166,15 @@ public final class LoginTable {
 
     public static SidePut putFormerWorkDue(boolean isDue) {
         return LocalStateTable.put(LOGIN, FORMER_WORK_DUE, isDue ? Value.TRUE : null);
+    }
+
+    /** Returns whether the files may still have dropped copies that the present login may not read. */
+    public static boolean isErasureDue(Image image) {
+        return LocalStateTable.get(image.snapshot(), LOGIN, ERASURE_DUE) != null;
+    }
+
+    public static SidePut putErasureDue(boolean isDue) {
+        return LocalStateTable.put(LOGIN, ERASURE_DUE, isDue ? Value.TRUE : null);
     }
 
     public static SidePut presentSince(long commit) {

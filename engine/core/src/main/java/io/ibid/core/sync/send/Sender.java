@@ -811,7 +811,7 @@ public final class Sender {
     private void onRepairsLoaded(List<DocumentKey> documents) {
         try (Published snapshot = host.published()) {
             for (DocumentKey key : documents) {
-                if (isInLiveBacklog(key, snapshot)) {
+                if (isInLiveBacklog(key, snapshot) && isAfterLiveBase(snapshot.record(key))) {
                     context.repairs().leaveToScan(key);
                 } else {
                     enqueueRepair(key);
@@ -819,6 +819,11 @@ public final class Sender {
             }
         }
         pump.wake();
+    }
+
+    /** After a RESET, some subscriptions continue from a position that no ACK of this session has confirmed. */
+    private boolean isAfterLiveBase(@Nullable Record record) {
+        return record != null && record.commit() > lanes.live().subscriptions().baseCommit(record.key().collection(), record);
     }
 
     private void enqueueRepair(DocumentKey key) {
