@@ -16,6 +16,8 @@ import io.ibid.core.store.hidden.HiddenCopies.Size;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.HiddenKeys;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.status.CommitOutcomes;
 import io.ibid.core.threshold.SyncThreshold;
@@ -26,6 +28,7 @@ import io.ibid.simulation.BlobDeliveryTest.Fixture;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedBlobs;
 import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -644,6 +647,34 @@ class RestoredServerTest {
 
         shop.restoreAndConnect();
         assertThat(Lab.knows(shop.server, "photos", "p")).isTrue();
+    }
+
+    /** After the crash, the till has stored the server's new store id, but still the acknowledgement of the old one. */
+    @Test
+    void an_order_returns_that_is_evicted_after_a_crash_in_the_first_session_with_the_restored_server() {
+        shop.finish("2");
+        shop.lab.run(2 * MINUTE_MS); // saves the acknowledgement
+        shop.restore(true);
+        StoreId former = lastMetStore();
+        shop.fixture.connect(shop.till, shop.server);
+        while (former.equals(lastMetStore())) {
+            shop.lab.time.runUntil(shop.lab.time.nowUs() + 1);
+        }
+        shop.till.die(false);
+        shop.fixture.start(shop.till);
+        assertThat(shop.done("2")).isEqualTo("nothing");
+
+        shop.evict("2");
+        shop.connect();
+
+        assertThat(shop.done("2")).isEqualTo("1");
+    }
+
+    private StoreId lastMetStore() {
+        try (Snapshot disk = shop.till.disk().snapshot()) {
+            byte[] row = disk.get(HiddenKeys.server(shop.server.peerKey().bytes()));
+            return StoreId.of(Arrays.copyOfRange(row, row.length - StoreId.LENGTH, row.length));
+        }
     }
 
     @Test

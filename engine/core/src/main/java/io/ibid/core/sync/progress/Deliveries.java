@@ -180,13 +180,19 @@ public final class Deliveries implements DeliveryStatus {
                         new PeerAck(
                                 row.storeId(),
                                 true,
-                                row.commit(),
+                                isReplaced(row, opened) ? 0 : row.commit(),
                                 any -> true,
                                 Objects.requireNonNullElse(savedScopes, scopes),
                                 savedRights.ofStoredAcknowledgements(opened.image()),
                                 row.lastMetMs()));
             }
         }
+    }
+
+    /** A crash may follow the first session with a server's new store, before that store's acknowledgement is saved. */
+    private static boolean isReplaced(Acknowledgement server, Published opened) {
+        StoreId lastMet = opened.retained().storeOf(server.peerKey());
+        return lastMet != null && !lastMet.equals(server.storeId());
     }
 
     private PeerAck ack(RemotePeer remote, long commit, Predicate<Record> wanted, Permissions rights) {
