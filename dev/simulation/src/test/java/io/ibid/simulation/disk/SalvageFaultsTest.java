@@ -380,18 +380,52 @@ class SalvageFaultsTest {
                 writing.sync();
             }
         }
-        SimulatedFolder damaged = folder.afterKill();
-        for (String name :
-                damaged.names().stream().filter(each -> each.endsWith(".wal")).toList()) {
-            String content = new String(damaged.content(name), StandardCharsets.ISO_8859_1);
-            damaged.setContent(name, content.replace("user-1", "??????").getBytes(StandardCharsets.ISO_8859_1));
-        }
 
-        try (Storage storage = open(damaged);
+        try (Storage storage = open(withoutInJournal(folder, "user-1"));
                 Store store = Store.open(storage, identity, clock, randomness);
                 Published state = store.published()) {
             assertThat(LoginTable.present(state.image()).id()).isEqualTo("user-0");
             assertThat(LoginTable.lostChange(state.image()).id()).isEqualTo("user-1");
         }
+    }
+
+    /** An earlier salvage may have kept a user's entry, and lost the commits before it. */
+    @Test
+    void a_spare_user_that_is_ahead_of_the_store_returns_unless_the_user_has_changed() {
+        for (boolean isChangeOfUser : List.of(false, true)) {
+            SimulatedFolder folder = original.afterKill();
+            Storage writing = open(folder);
+            Batch login = new Batch();
+            new LoginTable.User(0, "user-0", Value.Struct.EMPTY, LoginTable.LOGGED_IN)
+                    .put()
+                    .writeTo(login, ORDERS + 3);
+            if (isChangeOfUser) {
+                LoginTable.presentNumber(0).writeTo(login, ORDERS + 3);
+            }
+            Batch later = new Batch();
+            LocalStateTable.put("test", "filler", Value.of("x".repeat(2_000))).writeTo(later, ORDERS);
+            for (Batch batch : List.of(login, later, later)) {
+                writing.write(batch);
+                writing.sync();
+            }
+
+            try (Storage storage = open(withoutInJournal(folder, "user-0"));
+                    Store store = Store.open(storage, identity, clock, randomness);
+                    Published state = store.published()) {
+                assertThat(LoginTable.usersLostAt(state.image())).isEqualTo(isChangeOfUser ? state.commitId() : null);
+                assertThat(LoginTable.users(state.image())).hasSize(isChangeOfUser ? 0 : 1);
+            }
+        }
+    }
+
+    private static SimulatedFolder withoutInJournal(SimulatedFolder folder, String text) {
+        SimulatedFolder damaged = folder.afterKill();
+        for (String name :
+                damaged.names().stream().filter(each -> each.endsWith(".wal")).toList()) {
+            String content = new String(damaged.content(name), StandardCharsets.ISO_8859_1);
+            damaged.setContent(
+                    name, content.replace(text, "?".repeat(text.length())).getBytes(StandardCharsets.ISO_8859_1));
+        }
+        return damaged;
     }
 }

@@ -134,12 +134,15 @@ public final class SpareNames {
         Snapshot snapshot = tables.snapshot();
         int formerUser = LoginTable.presentNumber(snapshot);
         boolean isForeign = false;
-        boolean areUsersAhead = false;
+        boolean isLoginAhead = false;
+        boolean isChangeOfUserAhead = false;
         for (Batch.Put entry : entries) {
             byte[] stored = snapshot.get(entry.key());
             if (entry.key()[0] == Keys.LOCAL_STATE) {
-                // A change of user that the store has lost has hidden nothing.
-                areUsersAhead |= commitOf(entry.value()) > headCommit;
+                // A login that the store has lost has hidden nothing.
+                boolean isAhead = commitOf(entry.value()) > headCommit;
+                isLoginAhead |= isAhead;
+                isChangeOfUserAhead |= isAhead && LoginTable.namesPresentUser(entry.key());
             } else if (entry.key()[1] != Keys.INDEXES) {
                 isForeign |= stored != null && !Arrays.equals(stored, entry.value());
             }
@@ -147,9 +150,14 @@ public final class SpareNames {
         for (Batch.Put entry : isForeign ? List.<Batch.Put>of() : entries) {
             byte table = entry.key()[0];
             byte[] stored = snapshot.get(entry.key());
-            boolean isLost = table == Keys.META
-                    ? stored == null
-                    : !areUsersAhead && (stored == null || commitOf(stored) <= commitOf(entry.value()));
+            boolean isLost;
+            if (table == Keys.META) {
+                isLost = stored == null;
+            } else if (isLoginAhead) {
+                isLost = stored == null && !isChangeOfUserAhead && LoginTable.isOfUser(entry.key());
+            } else {
+                isLost = stored == null || commitOf(stored) <= commitOf(entry.value());
+            }
             if (isLost && tables.mayHaveLost(table)) {
                 tables.batch().add(entry);
             }
@@ -163,7 +171,7 @@ public final class SpareNames {
             return false;
         }
         // A copy that is ahead shows that the lost change of user came after all commits that are left.
-        return !areUsersAhead || LoginTable.user(tables.snapshot(), formerUser) != null;
+        return !isLoginAhead || LoginTable.user(tables.snapshot(), formerUser) != null;
     }
 
     /**

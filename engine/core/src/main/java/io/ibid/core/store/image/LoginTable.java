@@ -5,6 +5,7 @@ import io.ibid.core.crdt.UserMark;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +92,16 @@ public final class LoginTable {
                     .build();
             return LocalStateTable.put(LOGIN, READ_RULES, fields);
         }
+    }
+
+    /** Returns whether the key is that of a user's entry. */
+    public static boolean isOfUser(byte[] key) {
+        return LocalStateTable.isIn(USERS, key);
+    }
+
+    /** Returns whether the key is that of the entry which each change of user writes. */
+    public static boolean namesPresentUser(byte[] key) {
+        return Arrays.equals(key, presentNumber(0).key());
     }
 
     /** Returns the key prefixes of all entries about logins. */
