@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * The environment that the servers of one run share.
  *
  * @param batchBytes the size from which a change is written in parts
- * @param onOpened gets the database of each new leader, before that accepts links
+ * @param onOpened gets the database of each leader that takes the address, before that accepts links
  */
 public record FailoverContext(
         VirtualTime time,
@@ -21,7 +21,7 @@ public record FailoverContext(
         Events events,
         Consumer<Database> onOpened) {
 
-    /** The address at which devices reach the server that most recently became the leader. */
+    /** The address at which devices reach the leader of the latest term that has opened its database. */
     public static final String ADDRESS = "cluster";
 
     /** Receives the trace of a run. */

@@ -91,9 +91,15 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
             runningJobs--;
         }
         database.store().limitBatches(LOG_BATCH_BYTES.cap(run.batchBytes()));
-        run.onOpened().accept(database);
+        // A server that reads the log late may open its term after the next term's leader has begun to serve.
+        boolean isNewest = run.log().noteOpened(term);
+        if (isNewest) {
+            run.onOpened().accept(database);
+        }
         database.sync().start();
-        run.network().open(FailoverContext.ADDRESS, this);
+        if (isNewest) {
+            run.network().open(FailoverContext.ADDRESS, this);
+        }
     }
 
     Term term() {

@@ -2,6 +2,7 @@ package io.ibid.simulation.failover;
 
 import io.ibid.core.replication.LogPosition;
 import io.ibid.core.replication.LogRecord;
+import io.ibid.core.replication.Term;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.network.VirtualTime;
@@ -29,6 +30,7 @@ public final class SimulatedLog {
     private int faultsPerThousand;
     private long downUntilUs;
     private long quotaBytesPerSecond;
+    private long newestOpenedTerm;
 
     public SimulatedLog(VirtualTime time, SplittableRandom random) {
         this.time = time;
@@ -44,6 +46,12 @@ public final class SimulatedLog {
 
     public void goDownFor(long us) {
         downUntilUs = time.nowUs() + us;
+    }
+
+    /** Notes that a leader has opened its database, and returns whether no leader of a later term has. */
+    boolean noteOpened(Term term) {
+        newestOpenedTerm = Math.max(newestOpenedTerm, term.number());
+        return newestOpenedTerm == term.number();
     }
 
     boolean isUp() {
