@@ -91,9 +91,9 @@ final class ContinuityOracle {
         if (beforeMs != null && credential.issuedAtMs() < beforeMs) {
             reset(); // the server's clock went back, and only a later login renews a session
         }
-        history.onEvaluated(holder);
+        history.onEvaluated(credential);
         long floodedUs = TeamSchema.floodOf(holder).stream()
-                .mapToLong(key -> history.earliestSeniorityUs(holder, key))
+                .mapToLong(key -> history.earliestSeniorityUs(credential, key))
                 .min()
                 .orElseThrow();
         for (Value job : TeamSchema.JOB_IDS) {

@@ -256,6 +256,26 @@ class TeamExemptionTest {
     }
 
     @Test
+    void a_break_that_only_another_login_has_seen_ends_the_seniority_only_for_that_login() {
+        fleet.start(fleet.peers().getFirst());
+        ContinuityOracle oracle = fleet.server().continuityOf(device);
+        Grant offline = new Grant(ANN, Permissions.NONE, Value.Struct.EMPTY, false, 1, Grant.NEVER);
+        Grant online = new Grant(ANN, Permissions.NONE, Value.Struct.EMPTY, false, 2, Grant.NEVER);
+        writeAsBackend(t -> TeamEdits.flood(t, ANN));
+        oracle.onIssued(offline);
+        writeAsBackend(t -> TeamEdits.enrol(t, TeamSchema.member(JOB, ANN)));
+        writeAsBackend(TeamEdits::drain);
+        oracle.onIssued(online);
+        writeAsBackend(t -> TeamEdits.flood(t, ANN));
+
+        oracle.onIssued(offline);
+        checks.throwFirst();
+
+        oracle.onIssued(online);
+        assertReports("M8");
+    }
+
+    @Test
     void memberships_that_a_restore_brings_back_keep_their_seniority() {
         SimulatedPeer peer = fleet.peers().getFirst();
         fleet.start(peer);
