@@ -2,6 +2,8 @@ package io.ibid.simulation.team;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.crdt.Document;
+import io.ibid.core.crdt.Known;
 import io.ibid.core.database.Database;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -61,7 +63,7 @@ final class HoldingsOracle {
                         login.permissions().mayRead(key.collection(), key.id()), mayRead, model.isFlooded())) {
                     wrong = "has an outdated credential for ";
                 } else if (mayRead
-                        && app.subscriptions().selects(key, truth.record(key))
+                        && app.subscriptions().selects(key, withRetainedCopy(truth.record(key), state))
                         && isBehind(held, truth.record(key))) {
                     wrong = "lacks the server's version of ";
                 } else if (!mayRead && isShown(held) && !isExempt(device, login, key)) {
@@ -110,6 +112,19 @@ final class HoldingsOracle {
     }
 
     /** A device needs no tombstone of a document that it does not show. */
+    /** The user's undelivered edit of an evicted document may keep that document out of the subscriptions. */
+    private static @Nullable Record withRetainedCopy(@Nullable Record truth, Published state) {
+        Record copy = truth == null || state.record(truth.key()) != null
+                ? null
+                : state.retained().toMerge(truth.key());
+        if (truth == null || copy == null) {
+            return truth;
+        }
+        Document merged = copy.document();
+        merged.merge(truth.document().extract(Known.NOTHING), 1);
+        return Record.of(truth.key(), merged);
+    }
+
     private static boolean isBehind(@Nullable Record held, @Nullable Record truth) {
         return truth != null
                 && (isShown(held) || isShown(truth))

@@ -231,7 +231,7 @@ final class TeamEdits {
         return dot == null ? List.of() : List.of(new Write(key, dot, note, value));
     }
 
-    private static void put(Transaction transaction, DocumentKey key, String field, Value value) {
+    static void put(Transaction transaction, DocumentKey key, String field, Value value) {
         Value.Struct document = Value.Struct.EMPTY.with("_id", key.id().value()).with(field, value);
         transaction.insert(key.collection(), document, Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
     }

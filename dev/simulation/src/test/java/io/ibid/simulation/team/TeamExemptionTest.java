@@ -187,6 +187,32 @@ class TeamExemptionTest {
         assertThat(difference()).isNull();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ann", "bob"})
+    void a_device_may_lack_a_job_only_if_its_retained_edit_takes_it_out_of_the_subscription(String assignee) {
+        start(OptionalCapabilities.ALL);
+        DocumentKey job = TeamSchema.job(JOB);
+        writeAsBackend(t -> TeamEdits.put(t, job, "assignee", Value.of(ANN)));
+        SplittableRandom random = new SplittableRandom(1);
+        while (app.subscriptions().queries().contains("SELECT * FROM jobs")
+                || !app.subscriptions().queries().contains("SELECT * FROM jobs WHERE assignee = 'ann'")) {
+            app.subscriptions().change(random);
+        }
+        run(5);
+        assertThat(difference()).isNull();
+        fleet.network().cut(device.address(), fleet.server().address());
+        fleet.network().cut(fleet.server().address(), device.address());
+
+        write(t -> TeamEdits.put(t, job, "assignee", Value.of(assignee)));
+        write(t -> t.evict(job.collection(), job.id()));
+
+        if (assignee.equals(ANN)) {
+            assertThat(difference()).hasMessageContainingAll("M4", "lacks the server's version");
+        } else {
+            assertThat(difference()).isNull();
+        }
+    }
+
     @Test
     void a_device_without_sets_may_lack_a_right_only_once_its_credential_is_full() {
         startOffline(OptionalCapabilities.CREDENTIAL_ONLY);
