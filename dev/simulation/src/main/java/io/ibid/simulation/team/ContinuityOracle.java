@@ -10,12 +10,11 @@ import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.VirtualTime;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +29,8 @@ final class ContinuityOracle {
     private final RightsHistory history;
     private final Checks checks;
 
-    /** The documents whose eviction the app has requested. */
-    private final Set<DocumentKey> evicting = new HashSet<>();
+    /** The documents whose eviction the app has requested, once for each request that is not published yet. */
+    private final List<DocumentKey> evicting = new ArrayList<>();
 
     /** The user of the device's last login; null after a logout. */
     private @Nullable String user;
