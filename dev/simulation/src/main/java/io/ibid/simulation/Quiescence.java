@@ -57,7 +57,9 @@ final class Quiescence {
         BooleanSupplier awaitsHeartbeat =
                 () -> time.nowUs() < Math.min(lastPeerInfoUs, deadlineUs + LATE_HEARTBEATS * heartbeatUs) + heartbeatUs;
         do {
-            while ((time.nowUs() < deadlineUs && isActive()) || awaitsHeartbeat.getAsBoolean()) {
+            // With tiny steps, the tables of each unit take seconds. So the deadline moves once for a peer that builds some.
+            while ((time.nowUs() < deadlineUs + (isBuilding() ? overtimeUs : 0) && isActive())
+                    || awaitsHeartbeat.getAsBoolean()) {
                 time.runUntil(time.nowUs() + QUIET_US);
             }
             finishUnitsInFlight();
@@ -65,8 +67,11 @@ final class Quiescence {
     }
 
     private boolean isActive() {
-        return isAnythingStaged.getAsBoolean()
-                || time.nowUs() - Math.max(lastProgressUs, lastBuildStepUs.getAsLong()) < QUIET_US;
+        return isAnythingStaged.getAsBoolean() || time.nowUs() - lastProgressUs < QUIET_US || isBuilding();
+    }
+
+    private boolean isBuilding() {
+        return time.nowUs() - lastBuildStepUs.getAsLong() < QUIET_US;
     }
 
     /**

@@ -31,6 +31,15 @@ class QuiescenceTest extends SessionFixture {
     }
 
     @Test
+    void a_build_doubles_the_overtime_at_most() {
+        buildsUntilUs = Long.MAX_VALUE;
+
+        quiescence.await(15 * SECOND_US, 0);
+
+        assertThat(time.nowUs()).isEqualTo(30 * SECOND_US);
+    }
+
+    @Test
     void a_device_that_sends_an_attachment_is_not_quiet() {
         byte[] piece = ChannelId.ATTACHMENTS.newFrame(3).u8(BlobCodec.DATA).toByteArray();
         for (int second = 4; second <= 12; second += 4) {
