@@ -57,7 +57,8 @@ final class Quiescence {
         BooleanSupplier awaitsHeartbeat =
                 () -> time.nowUs() < Math.min(lastPeerInfoUs, deadlineUs + LATE_HEARTBEATS * heartbeatUs) + heartbeatUs;
         do {
-            // With tiny steps, the tables of each unit take seconds. So the deadline moves once for a peer that builds some.
+            // With tiny steps, the tables of each unit take seconds. So the deadline moves once for a peer that builds
+            // some.
             while ((time.nowUs() < deadlineUs + (isBuilding() ? overtimeUs : 0) && isActive())
                     || awaitsHeartbeat.getAsBoolean()) {
                 time.runUntil(time.nowUs() + QUIET_US);

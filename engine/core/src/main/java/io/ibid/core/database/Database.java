@@ -225,8 +225,8 @@ public final class Database {
         sync.deliveries().setKeeping(this::keeping);
         sync.deliveries().whenRolledBack(redelivery::onRollback);
         sync.deliveries().whenCopiesAreBlocked(redelivery::onCopiesBlocked);
-        this.trimming =
-                new Trimming(env, store::published, writer, this::keeping, attachments::discard, redelivery::wakeInquiries);
+        this.trimming = new Trimming(
+                env, store::published, writer, this::keeping, attachments::discard, redelivery::wakeInquiries);
         publisher.listen(trimming::onCommit);
         publisher.listen(redelivery::onCommit);
         this.manyWriters = new ManyWritersWatch(env.clock());

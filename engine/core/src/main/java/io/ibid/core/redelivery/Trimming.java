@@ -378,7 +378,8 @@ public final class Trimming {
         if (!documents.isExceededBy(entries.size())) {
             return 0;
         }
-        int relayed = (int) entries.stream().filter(DeliveredEviction::isRelayed).count();
+        int relayed =
+                (int) entries.stream().filter(DeliveredEviction::isRelayed).count();
         int surplus = entries.size() - (documents.intValue() - documents.intValue() / 4);
         return documents.isExceededBy(entries.size() - relayed) ? surplus : Math.min(surplus, relayed);
     }

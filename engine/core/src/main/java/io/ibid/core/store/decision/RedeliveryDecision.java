@@ -116,7 +116,10 @@ public final class RedeliveryDecision implements Decision {
         }
     }
 
-    /** Chooses the user who retains a copy: its author if that user may write it, and otherwise the present one. A relayed copy is carried. */
+    /**
+     * Chooses the user who retains a copy: its author if that user may write it, and otherwise the present one. A relayed
+     * copy is carried.
+     */
     private final class Senders {
         private final Image image;
         private final HiddenCopies copies;

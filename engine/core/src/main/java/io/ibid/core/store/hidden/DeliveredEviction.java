@@ -71,7 +71,14 @@ public record DeliveredEviction(
     /** Adds further delivered work, of which there is no copy. An existing copy keeps its age and its author. */
     public DeliveredEviction withUncopied(DeliveredEviction work) {
         DeliveredEviction label = hasCopy() ? this : work;
-        return new DeliveredEviction(key, label.evictedAtMs, Math.max(commit, work.commit), true, uncopied.join(work.uncopied), copy, label.author);
+        return new DeliveredEviction(
+                key,
+                label.evictedAtMs,
+                Math.max(commit, work.commit),
+                true,
+                uncopied.join(work.uncopied),
+                copy,
+                label.author);
     }
 
     public DeliveredEviction withoutBlobs() {

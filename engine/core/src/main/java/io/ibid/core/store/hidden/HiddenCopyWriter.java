@@ -119,7 +119,8 @@ public final class HiddenCopyWriter {
         List<SignedVersion> ofLaterSources = List.copyOf(inherited);
         for (SignedVersion version : versionsOf.apply(source)) {
             VersionVector vv = version.vv(source.vv());
-            if (vv.isAtMost(copy.vv()) && ofLaterSources.stream().noneMatch(later -> vv.isAtMost(later.vv(copy.vv())))) {
+            if (vv.isAtMost(copy.vv())
+                    && ofLaterSources.stream().noneMatch(later -> vv.isAtMost(later.vv(copy.vv())))) {
                 inherited.add(version.isCurrent() && vv.equals(copy.vv()) ? version : version.detachedFrom(source));
             }
         }
@@ -289,15 +290,14 @@ public final class HiddenCopyWriter {
             copy = describe(key, earlier.copy(), earlier.copy().blobs());
         }
         givenUp.remove(key);
-        DeliveredEviction entry =
-                new DeliveredEviction(
-                        key,
-                        isPartial && earlier != null ? earlier.evictedAtMs() : keep.wallMs(),
-                        Math.max(keep.commit(), earlier == null ? 0 : earlier.commit()),
-                        keep.hasDeliveredWork() || (earlier != null && earlier.hasDeliveredWork()),
-                        beyond(events, copy.version()),
-                        copy,
-                        earlier != null && (author == null || isPartial) ? earlier.author() : author);
+        DeliveredEviction entry = new DeliveredEviction(
+                key,
+                isPartial && earlier != null ? earlier.evictedAtMs() : keep.wallMs(),
+                Math.max(keep.commit(), earlier == null ? 0 : earlier.commit()),
+                keep.hasDeliveredWork() || (earlier != null && earlier.hasDeliveredWork()),
+                beyond(events, copy.version()),
+                copy,
+                earlier != null && (author == null || isPartial) ? earlier.author() : author);
         delivered.replace(key, earlier, entry);
         if (written != null && entry.isRelayed()) {
             List<SignedVersion> signed = signedVersionsOf(written);
@@ -349,9 +349,10 @@ public final class HiddenCopyWriter {
         List<AttachmentId> blobs = new ArrayList<>();
         for (AttachmentId id : References.of(copy)) {
             // The eviction drops the marks of unconfirmed tokens, so only confirmed tokens may still grant access.
-            boolean isConfirmed = versions.stream().anyMatch(version -> References.of(version).contains(id))
-                    ? !ReferenceTrust.isUnconfirmed(base, id, copy.key())
-                    : earlier != null && earlier.copy().blobs().contains(id);
+            boolean isConfirmed =
+                    versions.stream().anyMatch(version -> References.of(version).contains(id))
+                            ? !ReferenceTrust.isUnconfirmed(base, id, copy.key())
+                            : earlier != null && earlier.copy().blobs().contains(id);
             if (isConfirmed) {
                 blobs.add(id);
             }

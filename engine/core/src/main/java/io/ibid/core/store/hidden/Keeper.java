@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which data one change keeps of the delivered documents that it evicts. It keeps at most what the
- * {@link KeepingPolicy} allows of this device's work, as much again of what it has relayed, and nothing on a full disk. Confined to the holder of the write lock.
+ * {@link KeepingPolicy} allows of this device's work, as much again of what it has relayed, and nothing on a full disk.
+ * Confined to the holder of the write lock.
  */
 public final class Keeper {
     /** The approximate size of an entry without a copy. */

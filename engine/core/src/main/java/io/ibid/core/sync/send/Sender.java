@@ -823,7 +823,9 @@ public final class Sender {
 
     /** After a RESET, some subscriptions continue from a position that no ACK of this session has confirmed. */
     private boolean isAfterLiveBase(@Nullable Record record) {
-        return record != null && record.commit() > lanes.live().subscriptions().baseCommit(record.key().collection(), record);
+        return record != null
+                && record.commit()
+                        > lanes.live().subscriptions().baseCommit(record.key().collection(), record);
     }
 
     private void enqueueRepair(DocumentKey key) {
