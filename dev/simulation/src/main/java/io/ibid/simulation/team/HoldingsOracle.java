@@ -111,7 +111,6 @@ final class HoldingsOracle {
         return actual != expected && (actual || !mayLack);
     }
 
-    /** A device needs no tombstone of a document that it does not show. */
     /** The user's undelivered edit of an evicted document may keep that document out of the subscriptions. */
     private static @Nullable Record withRetainedCopy(@Nullable Record truth, Published state) {
         Record copy = truth == null || state.record(truth.key()) != null
@@ -125,6 +124,7 @@ final class HoldingsOracle {
         return Record.of(truth.key(), merged);
     }
 
+    /** A device needs no tombstone of a document that it does not show. */
     private static boolean isBehind(@Nullable Record held, @Nullable Record truth) {
         return truth != null
                 && (isShown(held) || isShown(truth))
