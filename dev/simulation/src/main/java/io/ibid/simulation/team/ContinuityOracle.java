@@ -41,6 +41,9 @@ final class ContinuityOracle {
     /** By user: the time of the login behind the last credential. */
     private final Map<String, Long> lastLoginMs = new HashMap<>();
 
+    /** Whether a credential with an earlier date is on its way, so that a new session may still use the former one. */
+    private boolean awaitsBackdatedLogin;
+
     /** The device has acknowledged the server's state of this time, under its present user. */
     private long informedUs = NEVER;
 
@@ -52,8 +55,9 @@ final class ContinuityOracle {
     }
 
     void onLogin(@Nullable String next) {
-        if (!Objects.equals(next, user)) {
+        if (!Objects.equals(next, user) || awaitsBackdatedLogin) {
             user = next;
+            awaitsBackdatedLogin = false;
             reset();
         }
     }
@@ -89,6 +93,7 @@ final class ContinuityOracle {
         Long beforeMs = lastLoginMs.put(holder, credential.issuedAtMs());
         if (beforeMs != null && credential.issuedAtMs() < beforeMs) {
             reset(); // the server's clock went back, and only a later login renews a session
+            awaitsBackdatedLogin = true;
         }
         history.onEvaluated(credential);
         long floodedUs = TeamSchema.floodOf(holder).stream()

@@ -255,6 +255,25 @@ class TeamExemptionTest {
         assertReports("M6");
     }
 
+    @Test
+    void a_backdated_login_may_end_only_a_session_that_has_begun_before_its_arrival() {
+        start(OptionalCapabilities.ALL);
+        ContinuityOracle oracle = fleet.server().continuityOf(device);
+        Message fault = new Message.Fault(FaultCode.RIGHTS, "planted", 0);
+        issue(oracle, ANN, 30);
+        issue(oracle, ANN, 20);
+        ContinuityOracle.Uplink uplink = oracle.onConnected(Map.of());
+        oracle.onLogin(ANN);
+        uplink.onServerSent(fault);
+        checks.throwFirst();
+
+        run(1);
+        uplink = oracle.onConnected(Map.of());
+        oracle.onLogin(ANN);
+        uplink.onServerSent(fault);
+        assertReports("M6");
+    }
+
     private void issue(ContinuityOracle oracle, String user, long atMs) {
         oracle.onIssued(new Grant(user, Permissions.ALL, Value.Struct.EMPTY, false, atMs, Grant.NEVER));
         run(1);
