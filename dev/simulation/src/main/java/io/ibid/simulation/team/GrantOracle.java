@@ -70,6 +70,7 @@ final class GrantOracle {
             VersionVector before = versionOf(commit.before(), key);
             VersionVector after = versionOf(commit.after(), key);
             List<Event> waiting = inFlight.getOrDefault(key, new ArrayList<>());
+            moveUnobserved(key, waiting, before);
             Predicate<Event> isNew = event -> after.covers(event.dot()) && !before.covers(event.dot());
             List<Event> events = waiting.stream().filter(isNew).toList();
             waiting.removeAll(events);
@@ -87,6 +88,14 @@ final class GrantOracle {
         if (commit.origin() != null && !arrived.isEmpty()) {
             TeamSchema.USERS.forEach(user -> checkGains(commit, arrived, user));
         }
+    }
+
+    /** A new leader takes the last commits of its predecessor from the log, so no listener hears of those. */
+    private void moveUnobserved(DocumentKey key, List<Event> waiting, VersionVector before) {
+        List<Event> unobserved =
+                waiting.stream().filter(event -> before.covers(event.dot())).toList();
+        waiting.removeAll(unobserved);
+        committed.computeIfAbsent(key, first -> new ArrayList<>()).addAll(unobserved);
     }
 
     /** An arriving removal lets the server undo the earlier write of the removed user that is concurrent with it. */

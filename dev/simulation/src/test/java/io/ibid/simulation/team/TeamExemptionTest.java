@@ -343,8 +343,9 @@ class TeamExemptionTest {
 
     // ---- M5
 
-    @Test
-    void a_deletion_that_beats_an_earlier_upsert_of_the_removed_user_is_not_itself_undone() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_deletion_that_beats_an_earlier_upsert_of_the_removed_user_is_not_itself_undone(boolean isUpsertObserved) {
         startOffline(OptionalCapabilities.ALL);
         writeAsBackend(t -> TeamEdits.enrol(t, TeamSchema.member(JOB, "bob")));
         SimulatedPeer ofBob = fleet.apps().get(1).device();
@@ -366,8 +367,26 @@ class TeamExemptionTest {
                 },
                 isAcknowledged -> {});
         fleet.network().heal(device.address(), fleet.server().address());
-        grant(ANN, null, ANN);
+        List<TeamEdits.Write> upsert = new ArrayList<>();
+        Runnable tellOracle = () -> fleet.server()
+                .grants()
+                .onWritten(
+                        device.address(),
+                        database().store().storeId(),
+                        ANN,
+                        key,
+                        upsert.getFirst().dot(),
+                        true);
+        write(t -> {
+            upsert.addAll(TeamEdits.enrol(t, key));
+            if (isUpsertObserved) {
+                tellOracle.run();
+            }
+        });
         run(60);
+        if (!isUpsertObserved) {
+            tellOracle.run();
+        }
 
         bob.sync().start();
         run(30);
