@@ -162,20 +162,35 @@ class FollowedSetsTest {
         assertThat(app.credentials).isEqualTo(credentials);
     }
 
-    @Test
-    void a_credential_is_exchanged_again_if_its_lost_values_had_returned_during_the_exchange() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5})
+    void a_credential_is_exchanged_again_if_its_lost_values_had_returned_during_the_exchange(int exchanges) {
         share("lost");
         connect(ALL_PHOTOS, 3_000);
         int credentials = app.credentials;
-        app.repeatedCredentials = 1;
+        app.repeatedCredentials = exchanges;
 
         unshare("lost");
         lab.run(120_000);
 
-        assertThat(app.credentials).isEqualTo(credentials + 2);
+        assertThat(app.credentials).isEqualTo(credentials + exchanges + 1);
         Permissions credential =
                 Lab.process(device).database().sync().access().login().grant().permissions();
         assertThat(credential.mayWrite(PHOTOS, DocumentId.of(Value.of("lost")))).isFalse();
+    }
+
+    @Test
+    void exchanges_back_off_while_the_server_issues_what_it_has_not_offered() {
+        share("lost");
+        connect(ALL_PHOTOS, 3_000);
+        app.repeatedCredentials = Integer.MAX_VALUE;
+        unshare("lost");
+        lab.run(300_000);
+        int credentials = app.credentials;
+
+        lab.run(300_000);
+
+        assertThat(app.credentials).isEqualTo(credentials + 1);
     }
 
     @Test

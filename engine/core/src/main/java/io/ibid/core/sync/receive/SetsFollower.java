@@ -4,7 +4,10 @@ import io.ibid.core.auth.HeldSets;
 import io.ibid.core.auth.LoginSets;
 import io.ibid.core.auth.Rules;
 import io.ibid.core.auth.SetMembers;
+import io.ibid.core.env.Backoff;
 import io.ibid.core.env.CheckedPhase;
+import io.ibid.core.env.Timers;
+import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.peer.OwnSets;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.FaultCode;
@@ -18,7 +21,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -38,8 +40,9 @@ final class SetsFollower {
     /** Responses stop growing once one takes this long, so that they stay within the server's deadline for the next request. */
     private static final long SLOW_RESPONSE_MS = 2_000;
 
-    /** Each exchange restarts the links to neighbours, so they end if the server keeps issuing what it has not offered. */
-    private static final int EXCHANGES_PER_MISMATCH = 3;
+    // Each exchange restarts the links to neighbours, so they back off while the server issues what it has not offered.
+    private static final long FIRST_REPETITION_MS = 1_000;
+    private static final long MAX_REPETITION_MS = 3_600_000;
 
     private sealed interface Phase extends CheckedPhase<Phase> {
         record AwaitingRoot() implements Phase {}
@@ -78,8 +81,11 @@ final class SetsFollower {
     /** The offered and the held credential for which an exchange was requested last. */
     private List<MerkleSet.Hash> refreshed = List.of();
 
-    /** The evaluation times of the held credentials that were exchanged for that pair. */
-    private final Set<Long> exchangedTimesMs = new TreeSet<>();
+    /** The evaluation time of the held credential for which an exchange was requested last. */
+    private long refreshedEvaluationMs;
+
+    private final Backoff repetitions = new Backoff(FIRST_REPETITION_MS, MAX_REPETITION_MS);
+    private Timers.Timer repetition = () -> {};
 
     /** @param onReady runs after READY, which SUBS and RESUME must follow */
     SetsFollower(ReceiveContext context, Runnable onReady) {
@@ -95,6 +101,7 @@ final class SetsFollower {
     }
 
     void close() {
+        repetition.cancel();
         if (!draft.equals(own.held().members())) {
             context.registry().keepSetsDraft(draft);
         }
@@ -264,16 +271,24 @@ final class SetsFollower {
             return;
         }
         List<MerkleSet.Hash> pair = List.of(offeredCredential, login.hash());
-        if (!pair.equals(refreshed)) {
-            refreshed = pair;
-            exchangedTimesMs.clear();
+        boolean isRepetition = pair.equals(refreshed);
+        if (isRepetition && login.evaluatedAtMs() == refreshedEvaluationMs) {
+            return;
         }
-        boolean isOutdated = !pair.getFirst().equals(pair.getLast());
-        if (isOutdated
-                && !exchangedTimesMs.contains(login.evaluatedAtMs())
-                && exchangedTimesMs.size() < EXCHANGES_PER_MISMATCH) {
-            exchangedTimesMs.add(login.evaluatedAtMs());
-            context.session().refreshCredential();
+        refreshed = pair;
+        refreshedEvaluationMs = login.evaluatedAtMs();
+        repetition.cancel();
+        if (offeredCredential.equals(login.hash())) {
+            return;
+        }
+        SessionContext session = context.session();
+        if (isRepetition) {
+            repetition = context.env()
+                    .timers()
+                    .after(repetitions.nextDelayMs(), () -> session.event(session::refreshCredential));
+        } else {
+            repetitions.reset();
+            session.refreshCredential();
         }
     }
 
