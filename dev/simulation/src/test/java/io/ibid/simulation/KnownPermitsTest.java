@@ -12,6 +12,7 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Which permits a peer drops at its bounds. */
@@ -39,6 +40,10 @@ class KnownPermitsTest {
         try (Tuning.Scope scope = Tuning.production().with(bound, value).install()) {
             all.forEach(permits::add);
         }
+        return positionsOfKnown(all);
+    }
+
+    private List<Integer> positionsOfKnown(List<WritePermit> all) {
         return all.stream()
                 .filter(permit -> permits.of(KnownPermits.signerIdOf(permit), List.of(SimulatedAuthority.KEY)).stream()
                         .anyMatch(known -> known.permit().equals(permit)))
@@ -57,6 +62,19 @@ class KnownPermitsTest {
                         permit(SELF, "bob", EXPIRED_MS),
                         permit(OTHER, "cat", VALID_MS)))
                 .containsExactly(0, 2);
+    }
+
+    @Test
+    void a_running_peer_drops_foreign_permits_35_days_after_their_expiry() {
+        List<WritePermit> all = List.of(
+                permit(OTHER, "ann", NOW_MS - TimeUnit.DAYS.toMillis(36)),
+                permit(OTHER, "bob", NOW_MS - TimeUnit.DAYS.toMillis(34)),
+                permit(SELF, "cat", NOW_MS - TimeUnit.DAYS.toMillis(36)));
+        all.forEach(permits::add);
+
+        permits.expire();
+
+        assertThat(positionsOfKnown(all)).containsExactly(1, 2);
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** The app of one till, which follows the guide: it subscribes by the day, and has a counter for each shop and day. */
@@ -26,6 +27,7 @@ final class AgingTill {
 
     private static final int JOBS_PER_DAY = 3;
     private static final int DAYS_PER_USER = 30;
+    private static final long LOGIN_MS = TimeUnit.DAYS.toMillis(2L * DAYS_PER_USER);
     private static final int DAYS_PER_PHOTO = 7;
     private static final int DAYS_PER_DRAFT = 7;
     static final int PHOTO_BYTES = 2_000;
@@ -68,8 +70,8 @@ final class AgingTill {
         String due = "cashier " + day / DAYS_PER_USER + " of " + address();
         if (!due.equals(user)) {
             user = due;
-            app.logIn(new Grant(
-                    user, permissions, Value.Struct.EMPTY, /* isServer= */ false, process.wallMs(), Grant.NEVER));
+            long nowMs = process.wallMs();
+            app.logIn(new Grant(user, permissions, Value.Struct.EMPTY, /* isServer= */ false, nowMs, nowMs + LOGIN_MS));
         }
         metered.await("its login", () -> app.isSettled() && process.hasAppliedLogin());
         Value.Struct ofShop = Value.Struct.EMPTY.with("shop", Value.of(shop));

@@ -27,8 +27,11 @@ public final class YearlyCost {
     private static final Set<String> EXEMPT =
             Set.of("H 0", "H 1", ACTORS, "M b", "M c", "M s", "LatestChanges", ReachableHeap.DICTIONARIES);
 
-    /** The entries that last two years. None expires in the second year, so their reads count only in the sum. */
-    private static final Set<String> LASTING = Set.of("P 1", "P 2", "T");
+    /**
+     * The entries that last two years, among them a server's unused blobs. None expires in the second year, so their reads
+     * are compared with the third.
+     */
+    private static final Set<String> LASTING = Set.of("B 0", "B 6", "P 1", "P 2", "T");
 
     /** What is measured. A year has the sum of a flow, and the peak of anything else. */
     public enum Meter {
@@ -94,8 +97,8 @@ public final class YearlyCost {
     public List<String> overgrown() {
         List<String> parts = new ArrayList<>();
         yearsByPart.forEach((part, years) -> {
-            boolean isCompared = !isExempt(part) && !(meter == Meter.READS && LASTING.contains(part));
-            if (isCompared && years[LAST_YEAR - 1] > RATIO_MAX * years[EARLY_YEAR - 1] + noiseOf(part)) {
+            int earlyYear = meter == Meter.READS && LASTING.contains(part) ? EARLY_YEAR + 1 : EARLY_YEAR;
+            if (!isExempt(part) && years[LAST_YEAR - 1] > RATIO_MAX * years[earlyYear - 1] + noiseOf(part)) {
                 parts.add(part);
             }
         });

@@ -70,6 +70,10 @@ public final class KnownPermits {
             return permit.login().permissions().mayWrite(key.collection(), key.id());
         }
 
+        private boolean isOutdated() {
+            return permit.login().isExpiredAt(wallMs.getAsLong() - KEPT_AFTER_EXPIRY_MS);
+        }
+
         private String name() {
             return Hex.format(permit.signature().bytes(), 0, NAME_BYTES);
         }
@@ -114,7 +118,7 @@ public final class KnownPermits {
         List<KnownPermit> stored = new ArrayList<>();
         state.list(NAMESPACE).forEach((name, value) -> {
             KnownPermit known = new KnownPermit(WritePermit.decode(((Value.Binary) value).bytes()));
-            if (known.permit.login().isExpiredAt(wallMs.getAsLong() - KEPT_AFTER_EXPIRY_MS)) {
+            if (known.isOutdated()) {
                 outdated.add(name);
             } else {
                 stored.add(known);
@@ -215,6 +219,15 @@ public final class KnownPermits {
         KnownPermit added = new KnownPermit(permit);
         store(added, put(added));
         onStored.run();
+    }
+
+    /** Drops the outdated permits of other devices. If the clock is wrong, later sessions bring them again. */
+    public void expire() {
+        List<KnownPermit> dropped = all.stream()
+                .filter(known -> known.isOutdated() && !own.contains(known))
+                .toList();
+        dropped.forEach(this::remove);
+        store(null, dropped);
     }
 
     /** Returns the permits that the added one replaces, or displaces at a bound. */

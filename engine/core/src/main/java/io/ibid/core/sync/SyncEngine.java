@@ -525,11 +525,12 @@ public final class SyncEngine {
                         host.deliveries()::endsHere);
     }
 
-    /** Expires the remote peers that have had no session for so long. */
+    /** Expires the remote peers that have had no session for so long, and the outdated permits. */
     public void expirePeers(long retentionMs) {
         sessions.ifCreated(SessionRegistry::markPeersSeen);
         host.peers().expire(retentionMs, host.deliveries()::dropAcknowledgement);
         host.deliveries().expire(retentionMs);
+        permits().expire();
     }
 
     /** Brings {@link PeerProgress#lastSeenMs} up to date for the connected peers. */

@@ -239,8 +239,11 @@ public final class Collector {
                 page = inventory.table.heads(last, ChannelThreshold.ATTACHMENT_SCAN_ROWS.intValue());
                 for (BlobTable.Entry entry : page) {
                     last = entry.id();
+                    if (isServer && entry.head().isWhole()) {
+                        continue;
+                    }
                     boolean isReferenced = now.isReferenced(entry.id());
-                    if (!((isReferenced || isServer) && entry.head().isWhole())
+                    if (!(isReferenced && entry.head().isWhole())
                             && !ChannelThreshold.ATTACHMENT_GARBAGE_CANDIDATES.isReachedBy(found.size())) {
                         found.add(new Candidate(entry.id(), entry.head(), isReferenced));
                     }

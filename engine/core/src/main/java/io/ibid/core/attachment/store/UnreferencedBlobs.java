@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -47,6 +48,8 @@ public final class UnreferencedBlobs {
     /** @param sinceMs when the grace period began; 0 if it has not */
     public record Listed(AttachmentId id, long length, long sinceMs) {}
 
+    private record ScannedBlob(Candidate blob, Grace grace) {}
+
     /** Tells whether an absent peer may still refer to a blob, which then outlasts its grace period. */
     @FunctionalInterface
     public interface Awaited {
@@ -68,16 +71,15 @@ public final class UnreferencedBlobs {
     public List<Listed> list(@Nullable AttachmentId after, int max) {
         List<Listed> found = new ArrayList<>();
         PlainAttachmentTokens plain = plainTokens();
-        List<Candidate> page = page(after, plain);
+        List<ScannedBlob> page = page(after, plain);
         while (!page.isEmpty() && found.size() < max) {
             page.stream()
-                    .filter(blob -> !blob.isReferenced() && blob.head().isWhole())
+                    .filter(each ->
+                            !each.blob.isReferenced() && each.blob.head().isWhole())
                     .limit(max - found.size())
-                    .forEach(blob -> found.add(new Listed(
-                            blob.id(),
-                            blob.head().length(),
-                            inventory.table.grace(blob.id()).unreferencedSinceMs())));
-            page = page(page.getLast().id(), plain);
+                    .forEach(each -> found.add(
+                            new Listed(each.blob.id(), each.blob.head().length(), each.grace.unreferencedSinceMs())));
+            page = page(page.getLast().blob.id(), plain);
         }
         return found;
     }
@@ -135,7 +137,7 @@ public final class UnreferencedBlobs {
         }
         long nowMs = wallMs();
         Predicate<Grace> isDue = grace -> grace.uploadedAtMs() == 0 || nowMs - grace.uploadedAtMs() >= FRESH_UPLOAD_MS;
-        new Pass(blob -> !blob.isReferenced(), (page, next) -> eraseAttached(page, isDue, next), done)
+        new Pass((blob, grace) -> !blob.isReferenced(), (page, next) -> eraseAttached(page, isDue, next), done)
                 .continueAfter(null);
     }
 
@@ -160,12 +162,9 @@ public final class UnreferencedBlobs {
         long nowMs = wallMs();
         Predicate<Grace> isOver =
                 grace -> grace.unreferencedSinceMs() != 0 && nowMs - grace.unreferencedSinceMs() >= graceMs;
-        Predicate<Candidate> needsAction = blob -> {
-            Grace grace = inventory.table.grace(blob.id());
-            return blob.head().isWhole()
-                    && (isOutdated(grace, blob.isReferenced())
-                            || (isOver.test(grace) && !awaited.test(inventory.table.commit(blob.id()), grace)));
-        };
+        BiPredicate<Candidate, Grace> needsAction = (blob, grace) -> blob.head().isWhole()
+                && (isOutdated(grace, blob.isReferenced())
+                        || (isOver.test(grace) && !awaited.test(inventory.table.commit(blob.id()), grace)));
         new Pass(needsAction, (page, next) -> expire(page, isOver, next), outcome -> {
                     report(outcome);
                     done.run();
@@ -222,29 +221,35 @@ public final class UnreferencedBlobs {
     }
 
     /** Blocks. */
-    private List<Candidate> page(@Nullable AttachmentId after, PlainAttachmentTokens plain) {
+    private List<ScannedBlob> page(@Nullable AttachmentId after, PlainAttachmentTokens plain) {
         try (Published now = published.get()) {
             return inventory.table.heads(after, ATTACHMENT_SCAN_ROWS.intValue()).stream()
-                    .map(entry -> new Candidate(
-                            entry.id(),
-                            entry.head(),
-                            now.isReferenced(entry.id()) || plain.documentOf(entry.id()) != null))
+                    .map(entry -> scan(entry, now, plain))
                     .toList();
         }
+    }
+
+    /** A blob may wait for years, and a new reference ends its grace period. So only its erasure looks for one again. */
+    private ScannedBlob scan(BlobTable.Entry entry, Published now, PlainAttachmentTokens plain) {
+        AttachmentId id = entry.id();
+        Grace grace = inventory.table.grace(id);
+        boolean isWaiting = grace.unreferencedSinceMs() != 0;
+        boolean isReferenced = (!isWaiting && now.isReferenced(id)) || plain.documentOf(id) != null;
+        return new ScannedBlob(new Candidate(id, entry.head(), isReferenced), grace);
     }
 
     /**
      * One pass over all blobs. A worker selects from each page, and the next page waits until the step has ended.
      */
     private final class Pass {
-        private final Predicate<Candidate> selects;
+        private final BiPredicate<Candidate, Grace> selects;
         private final BiConsumer<List<Candidate>, Consumer<Erasure>> step;
         private final Consumer<Erasure> done;
         private final PlainAttachmentTokens plain = plainTokens();
         private Erasure.Done total = Erasure.Done.NOTHING;
 
         Pass(
-                Predicate<Candidate> selects,
+                BiPredicate<Candidate, Grace> selects,
                 BiConsumer<List<Candidate>, Consumer<Erasure>> step,
                 Consumer<Erasure> done) {
             this.selects = selects;
@@ -253,21 +258,23 @@ public final class UnreferencedBlobs {
         }
 
         void continueAfter(@Nullable AttachmentId last) {
-            List<Candidate> page = new ArrayList<>();
+            List<ScannedBlob> page = new ArrayList<>();
             List<Candidate> selected = new ArrayList<>();
             Runnable read = () -> {
                 page.addAll(page(last, plain));
-                page.stream().filter(selects).forEach(selected::add);
+                page.stream()
+                        .filter(each -> selects.test(each.blob, each.grace))
+                        .forEach(each -> selected.add(each.blob));
             };
             inventory.env.offload().run(read, failure -> {
                 if (failure != null || page.isEmpty()) {
                     done.accept(failure == null ? total : new Erasure.Failed(failure));
                 } else if (selected.isEmpty()) {
-                    continueAfter(page.getLast().id());
+                    continueAfter(page.getLast().blob.id());
                 } else {
                     step.accept(
                             selected,
-                            outcome -> stepEnded(outcome, page.getLast().id()));
+                            outcome -> stepEnded(outcome, page.getLast().blob.id()));
                 }
             });
         }
