@@ -11,7 +11,8 @@ let observer;
 const actions = {
   EXECUTE: async ({ statement, args }) => read(await ditto.store.execute(statement, args)),
   OBSERVE: ({ statement, args }) => {
-    observer = ditto.store.registerObserver(statement, (result) => delivery.resolve(read(result)), args);
+    const fail = (error) => delivery.reject(error);
+    observer = ditto.store.registerObserver(statement, (result) => delivery.resolve(read(result)), args, fail);
     return delivery.promise;
   },
   CHANGE: (request) => Promise.all([actions.EXECUTE(request), delivery.promise]),

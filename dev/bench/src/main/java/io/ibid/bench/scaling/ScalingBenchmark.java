@@ -60,7 +60,7 @@ public final class ScalingBenchmark implements Benchmark {
         run.statements("http", StatementFeatures.ofServers(), () -> ServerClient::new);
         run.commands();
         run.uses();
-        run.statements("node", ofDevices, () -> {
+        run.statements("node", StatementFeatures.ofJavaScript(), () -> {
             NpmProject project = NpmProject.install(folder, "--omit=optional");
             return data -> ScriptClient.ofJavaScript(project, data);
         });

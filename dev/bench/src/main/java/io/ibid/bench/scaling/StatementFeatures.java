@@ -32,6 +32,13 @@ final class StatementFeatures {
                 .toList();
     }
 
+    /** The JavaScript SDK makes no support bundles. */
+    static List<StatementFeature> ofJavaScript() {
+        return ofDevices().stream()
+                .filter(feature -> !(feature.statement() + feature.observed()).contains("support_bundle"))
+                .toList();
+    }
+
     static List<StatementFeature> ofServers() {
         return Stream.concat(common(), systemCollections(OF_SERVERS))
                 .filter(feature -> !feature.name().startsWith("system/logs/")) // a server logs to stderr
