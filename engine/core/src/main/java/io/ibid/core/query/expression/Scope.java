@@ -76,6 +76,8 @@ public final class Scope implements Invocation, MisfitListener {
     private @Nullable Map<String, SearchMatcher> searches;
 
     private @Nullable CodePoints codePoints;
+    private String countedText = "";
+    private int codePointCount;
 
     /** Null unless an UPDATE is computing what it assigns. Its WHERE and RETURNING evaluate as in a SELECT. */
     public @Nullable ElementNotes elementNotes;
@@ -360,6 +362,15 @@ public final class Scope implements Invocation, MisfitListener {
             codePoints = last;
         }
         return last.set;
+    }
+
+    @Override
+    public int codePointCount(String text) {
+        if (!text.equals(countedText)) {
+            codePointCount = text.codePointCount(0, text.length());
+        }
+        countedText = text;
+        return codePointCount;
     }
 
     @Override

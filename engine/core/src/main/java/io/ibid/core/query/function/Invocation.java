@@ -34,6 +34,9 @@ public interface Invocation {
     /** Returns the code points of a string. An execution keeps those of the last string. */
     BitSet codePointsOf(String characters);
 
+    /** Counts the code points of a string. An execution keeps the count of the last string. */
+    int codePointCount(String text);
+
     /** Returns where the array functions of an assignment report what they do. It is null in other expressions. */
     @Nullable
     ElementNotes elementNotes();

@@ -56,7 +56,7 @@ final class PaddingFunctions {
             return in.wrongType(name);
         }
         String filling = arguments.length == 3 ? ((Value.Text) arguments[2]).value() : " ";
-        int size = text.codePointCount(0, text.length());
+        int size = in.codePointCount(text);
         if (wanted <= size) {
             return Value.of(text.substring(0, text.offsetByCodePoints(0, (int) Math.max(wanted, 0))));
         }

@@ -184,7 +184,7 @@ final class TextFunctions {
             }
             length = count;
         }
-        int size = text.codePointCount(0, text.length());
+        int size = in.codePointCount(text);
         long from = start < 0 ? size + start : start;
         if (from < 0 || from >= size || length <= 0) {
             return Value.of("");
