@@ -480,6 +480,28 @@ class ExemptionTest {
                         report, state -> run.oracle.damaged(device.number(), state, question(SECOND)::equals, false)));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void damage_is_not_blamed_for_a_local_write_that_its_app_has_evicted_just_before(boolean isEvictedByApp) {
+        connect(2);
+        run.disconnect(device);
+        run.restrict(device, OracleLab.local("questions"));
+        run.ask(device, FIRST);
+        device.die(false);
+        run.startUnwatched(device, BOTH);
+        run.restrict(device, OracleLab.local("questions"));
+        Runnable check =
+                () -> run.inspect(device, state -> run.oracle.damaged(device.number(), state, key -> true, false));
+
+        if (isEvictedByApp) {
+            run.evict(device, FIRST);
+            check.run();
+        } else {
+            run.lab.write(device, t -> Lab.evict(t, "questions", FIRST));
+            assertViolates("I20", check);
+        }
+    }
+
     /** Evicts the first question in a commit that the oracle does not see, as a login may do just before a crash. */
     private void hideQuestion() {
         run.ask(server, FIRST);

@@ -616,7 +616,8 @@ public final class Oracle {
             for (Written transaction : byDocument.getOrDefault(key, List.of())) {
                 if (transaction.origin() == peer && destroyedWrites.addUnlessKept(transaction, key, state)) {
                     transactionByTick.remove(peer + " " + transaction.time());
-                    boolean wasVisible = shown.latest(key).covers(transaction.dot(key));
+                    boolean wasVisible =
+                            shown.latest(key).covers(transaction.dot(key)) && !hasUnpublishedEviction(peer, key, state);
                     if (wasVisible
                             && !evictedWrites.hasArrived(peer, key, transaction.dot(key))
                             && shares.count("I20", !isRestored)
@@ -629,6 +630,14 @@ public final class Oracle {
                 }
             }
         }
+    }
+
+    /** Returns whether a crash has come between the commit of the app's eviction and its publication. */
+    private boolean hasUnpublishedEviction(int peer, DocumentKey key, Published state) {
+        return evictions.stream()
+                .filter(eviction -> eviction.peer() == peer && eviction.key().equals(key))
+                .anyMatch(eviction ->
+                        eviction.before().commit() >= shown(peer).lastCommit && eviction.isInHistoryOf(state));
     }
 
     /** See {@link DestroyedWrites#isListed}. */
