@@ -307,15 +307,20 @@ final class SetUpdate {
         }
     }
 
-    /** A value keeps its seniority while it stays, and a new one is younger than all of the base, whatever its record shows. */
+    /**
+     * A value keeps its seniority while it stays. A new one is younger than all of the base, whatever its record shows.
+     * Among the new ones the records decide, as for a new login.
+     */
     private Seniority seniorityOf(Value value, Seniority recorded) {
         SetMember known = base.members().find(value);
         if (known != null) {
             return known.seniority();
         }
-        return transition.number == 0 || recorded.commit() > transition.baseCommit
-                ? recorded
-                : new Seniority(snapshot.commitId(), transition.number, recorded.commit(), recorded.position());
+        if (transition.number == 0 || recorded.commit() > transition.baseCommit) {
+            return recorded;
+        }
+        long earliestCommit = Math.min(transition.baseCommit + 1, snapshot.commitId());
+        return new Seniority(earliestCommit, transition.number, recorded.commit(), recorded.position());
     }
 
     private void dropBeyondLimits() {

@@ -137,6 +137,19 @@ final class CredentialSetsTest {
     }
 
     @Test
+    void a_share_that_has_reopened_before_a_flood_stays_for_a_login_that_has_seen_neither() {
+        store.execute(UPSERT);
+        store.execute("UPDATE members SET n = -1");
+        assertThat(held(ann)).isEqualTo(SetMembers.EMPTY);
+
+        store.execute("UPDATE members SET n = 0");
+        store.share("ann", jobs("m", 80));
+
+        assertThat(held(ann).of("b").values()).contains(OLD_JOB);
+        assertThat(held(ann)).isEqualTo(held(store.login(COMPANY, "ann")));
+    }
+
+    @Test
     void a_flood_leaves_room_for_a_rehired_user_and_a_removal_admits_the_next() {
         SetMembers before = flood();
         store.execute("INSERT INTO staff DOCUMENTS ({'who': 'ann', 'job': '%036d'})".formatted(1));
