@@ -45,6 +45,9 @@ final class Fork {
         if (reap.isEmpty() || document.exists() || !delta.reap().isEmpty() || !reap.isAtMost(delta.vv())) {
             return false;
         }
+        if (UndoActors.occurIn(document.vv)) {
+            return false; // an undo deletes by cells, which each replica purges at its own time
+        }
         Dot removal = moved(new Dot(reap.hlc(0), reap.actor(0)));
         document.vv = document.vv.with(removal);
         document.reap = reap.with(removal);
