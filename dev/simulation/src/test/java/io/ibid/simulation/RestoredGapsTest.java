@@ -118,6 +118,20 @@ class RestoredGapsTest extends SessionFixture {
     }
 
     @Test
+    void early_rows_excuse_a_subscription_that_a_neighbour_completes_but_not_their_own() {
+        showHalfATransaction();
+        SimulatedQuery later = new SimulatedQuery("cars", 0, SimulatedQuery.Form.ID_PREFIX);
+        oracle.guarantees().added(device.number(), later);
+        oracle.guarantees().completed(device.number(), later);
+        write(device, t -> Lab.insert(t, "cars", "t0-1", "n", 1));
+        lab.run(100);
+
+        assertThatThrownBy(this::checkOrderOfDevice)
+                .isInstanceOf(Violation.class)
+                .hasMessageContaining("lacks events");
+    }
+
+    @Test
     void a_document_returns_whose_arrival_and_eviction_a_backup_holds_unpublished() {
         device = lab.deviceWithSlowDisk();
         write(server, t -> Lab.insert(t, "cars", FIRST, "n", 1));

@@ -494,9 +494,11 @@ public final class Guarantees {
      * Returns whether causal order is guaranteed unless a gap is open: the peer must have each event of this document on
      * which its visible changes depend.
      */
-    boolean isInOrder(int peer, DocumentKey key) {
+    boolean isInOrder(int peer, DocumentKey key, Predicate<SimulatedQuery> isExcused) {
         return isUnhindered(key)
-                && subscribed(peer).stream().anyMatch(query -> bringsAllOf(query, key) && isHeldToOrder(peer, query));
+                && subscribed(peer).stream()
+                        .anyMatch(query ->
+                                bringsAllOf(query, key) && !isExcused.test(query) && isHeldToOrder(peer, query));
     }
 
     /**

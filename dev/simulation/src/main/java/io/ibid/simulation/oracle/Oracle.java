@@ -399,7 +399,7 @@ public final class Oracle {
         SortedSet<SimulatedQuery> ordered = guarantees.orderedBy(peer, sender, token);
         Predicate<DocumentKey> isOvertaken = key -> guarantees.isLeftOut(peer, key, ordered);
         openGaps(shown, isOvertaken);
-        noteAwaited(peer, sender, token == null ? null : token.partial());
+        noteAwaited(peer, state, sender, token == null ? null : token.partial());
         Restrictions restrictions = guarantees.restrictions();
         Predicate<DocumentKey> mayBeWithheld = key -> !restrictions.isEmpty()
                 && (owner == null || token == null
@@ -444,10 +444,11 @@ public final class Oracle {
         return query.isMutable() ? query.collection().equals(key.collection()) : query.covers(key);
     }
 
-    private void noteAwaited(int peer, StoreId sender, ResumeToken.@Nullable Partial backfill) {
+    private void noteAwaited(int peer, Published state, StoreId sender, ResumeToken.@Nullable Partial backfill) {
         PeerView shown = shown(peer);
         if (backfill == null) {
             shown.awaited.remove(sender);
+            shown.earlyRows.remove(sender);
             return;
         }
         guarantees.showsInPart(peer);
@@ -455,6 +456,10 @@ public final class Oracle {
         TreeMap<DocumentKey, VersionVector> awaited = new TreeMap<>(shown.need);
         awaited.keySet().removeIf(key -> queries.stream().noneMatch(query -> maySelect(query, key)));
         shown.awaited.put(sender, awaited);
+        Set<DocumentKey> preceded = new TreeSet<>(awaited.keySet());
+        preceded.removeIf(
+                key -> shown.needs(key).isAtMost(shown.latest(key)) || isInOrder(peer, key, state.record(key)));
+        shown.earlyRows.put(sender, new PeerView.EarlyRows(queries, preceded));
     }
 
     /** Opens a gap for each document that a visible change depends on, and that the unit was allowed to omit. */
@@ -483,8 +488,10 @@ public final class Oracle {
 
     /** @param record the peer's version, if a query by kind may select it */
     private boolean isInOrder(int peer, DocumentKey key, @Nullable Record record) {
+        Predicate<SimulatedQuery> isExcused =
+                query -> shown(peer).earlyRows.values().stream().anyMatch(rows -> rows.excuse(query, key));
         return !shown(peer).gaps.isOpen(key)
-                && (guarantees.isInOrder(peer, key)
+                && (guarantees.isInOrder(peer, key, isExcused)
                         || (record != null && guarantees.isInOrderWhileSelected(peer, record)));
     }
 

@@ -10,6 +10,7 @@ import io.ibid.simulation.population.SimulatedQuery;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,9 @@ final class PeerView {
     /** By sender: the events on which the visible part of its progressive backfill depends, and which it covers. */
     final TreeMap<StoreId, TreeMap<DocumentKey, VersionVector>> awaited = new TreeMap<>();
 
+    /** By the sender of the unfinished backfill. */
+    final TreeMap<StoreId, EarlyRows> earlyRows = new TreeMap<>();
+
     /** The newest commit that readers have seen. */
     long lastCommit;
 
@@ -51,6 +55,17 @@ final class PeerView {
     private @Nullable TreeMap<Long, OptionalInt> chains;
 
     record Decision(Written transaction, long commit) {}
+
+    /**
+     * @param queries those of the backfill
+     * @param preceded the missing documents that the rows were allowed to precede
+     */
+    record EarlyRows(Set<SimulatedQuery> queries, Set<DocumentKey> preceded) {
+        /** A neighbour may complete another subscription meanwhile, but cannot bring what only the sender has. */
+        boolean excuse(SimulatedQuery query, DocumentKey key) {
+            return preceded.contains(key) && !queries.contains(query);
+        }
+    }
 
     /** @param kind the field by which documents enter and leave subscriptions */
     record Version(VersionVector vv, Value kind) {
