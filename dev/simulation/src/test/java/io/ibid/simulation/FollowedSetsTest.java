@@ -11,12 +11,15 @@ import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.image.SignedVersion;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.Disk;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -191,6 +194,44 @@ class FollowedSetsTest {
         lab.run(300_000);
 
         assertThat(app.credentials).isEqualTo(credentials + 1);
+    }
+
+    /** The device may only read the document, and keeps no copy of a version that the server has signed. */
+    @Test
+    void a_document_returns_whose_share_has_ended_and_returned_while_it_travelled_to_a_restored_server() {
+        IntConsumer show = i -> lab.write(server, t -> Lab.insert(t, MEMBERS, id(i), "photo", id(i), "role", "guest"));
+        IntStream.range(0, 40).forEach(show);
+        Disk backup = server.disk().copy(1);
+        IntStream.range(0, 40).forEach(i -> shops.put(server, id(i), "x".repeat(20_000)));
+        connect(ALL_PHOTOS, 15_000);
+        server.die(false);
+        server.restore(backup, /* isNoticed= */ true);
+        lab.start(server, List.of());
+        Lab.process(server).database().sync().setMemberships((peer, grant, credential) -> membership);
+        int firstFrame = lab.sent.size();
+        for (int step = 0; step < 100_000 && !hasSentChunk(firstFrame); step++) {
+            lab.time.step();
+        }
+        lab.run(1_000);
+
+        unshare(id(0));
+        lab.run(1_000);
+        assertThat(Lab.knows(device, PHOTOS, id(0))).isFalse();
+        show.accept(0);
+        lab.run(2_000);
+        assertThat(held(server, 0, 40)).isZero();
+        lab.run(15_000);
+
+        assertThat(held(server, 0, 40)).isEqualTo(40);
+        assertThat(held(device, 0, 40)).isEqualTo(40);
+    }
+
+    private boolean hasSentChunk(int firstFrame) {
+        return lab.sent.stream()
+                .skip(firstFrame)
+                .filter(sent -> sent.from().equals(device.address()))
+                .flatMap(sent -> sent.messages().stream())
+                .anyMatch(Message.Chunk.class::isInstance);
     }
 
     @Test

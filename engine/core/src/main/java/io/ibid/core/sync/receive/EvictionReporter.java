@@ -5,6 +5,7 @@ import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.progress.EvictionPosition;
 import io.ibid.core.sync.subscription.QueryKey;
@@ -63,12 +64,16 @@ final class EvictionReporter {
         this.context = context;
     }
 
-    /** Returns the documents that the commit has evicted, at most one more than may be unconfirmed. */
-    List<DocumentKey> evictedBy(Commit commit) {
+    /**
+     * Returns the documents that the commit has evicted, at most one more than may be unconfirmed.
+     *
+     * @param arrivedUpTo our commit up to which none of our changes is in flight to the remote peer
+     */
+    List<DocumentKey> evictedBy(Commit commit, long arrivedUpTo) {
         List<DocumentKey> evicted = new ArrayList<>(commit.evictedInPlace());
         evicted.removeIf(this::isLost);
         for (Touch touch : commit.touched()) {
-            if (touch.evicted() && !isLost(touch.key())) {
+            if (touch.evicted() && (!isLost(touch.key()) || mayArriveLate(commit, touch.key(), arrivedUpTo))) {
                 evicted.add(touch.key());
                 if (SyncThreshold.UNCONFIRMED_EVICTIONS.isExceededBy(evicted.size())) {
                     break;
@@ -87,6 +92,15 @@ final class EvictionReporter {
         return access.login().sets() != null
                 && !access.mayReceive(key)
                 && !access.isStillOfferedBy(context.remote(), key);
+    }
+
+    /** A gain would miss a version that our server commits only afterwards, and that it takes for one that we hold. */
+    private boolean mayArriveLate(Commit eviction, DocumentKey key, long arrivedUpTo) {
+        if (arrivedUpTo >= eviction.id() || !context.remote().publishesSets()) {
+            return false;
+        }
+        Record evicted = eviction.before().record(key);
+        return evicted != null && evicted.commit() > arrivedUpTo;
     }
 
     /** Returns the evictions from this position on, in order; at most one more than a session reports. Off the loop. */

@@ -358,13 +358,15 @@ public final class Receiver {
      * believes we hold.
      *
      * @param routedEvictions the evictions to report, if they are known; null to read them from the commit
+     * @param arrivedUpTo our commit up to which none of our changes is in flight to the remote peer
      */
-    public void onCommit(Commit commit, @Nullable List<DocumentKey> routedEvictions) {
+    public void onCommit(Commit commit, @Nullable List<DocumentKey> routedEvictions, long arrivedUpTo) {
         if (commit.origin() != null) {
             pipeline.onRemoteCommit();
         }
         if (commit.evicts() && !resumption.isClosed()) {
-            List<DocumentKey> evicted = routedEvictions == null ? evictions.evictedBy(commit) : routedEvictions;
+            List<DocumentKey> evicted =
+                    routedEvictions == null ? evictions.evictedBy(commit, arrivedUpTo) : routedEvictions;
             if (!evicted.isEmpty()) {
                 resumption.onEviction();
                 reportEvicted(evicted, commit.id());
