@@ -226,6 +226,23 @@ class FollowedSetsTest {
         assertThat(held(device, 0, 40)).isEqualTo(40);
     }
 
+    @Test
+    void a_loss_beside_an_unacknowledged_write_reports_no_document_that_came_from_the_server() {
+        connect(ALL_PHOTOS, 3_000);
+        lab.network.cut(device.address(), server.address());
+        lab.write(device, t -> Lab.insert(t, "news", "n", "text", "in flight"));
+        lab.run(100);
+        create(0, 1, 1);
+        lab.run(1_000);
+        assertThat(held(device, 0, 1)).isOne();
+
+        unshare(id(0));
+        lab.run(1_000);
+
+        assertThat(held(device, 0, 1)).isZero();
+        assertThat(lab.labels()).doesNotContain("FORGET");
+    }
+
     private boolean hasSentChunk(int firstFrame) {
         return lab.sent.stream()
                 .skip(firstFrame)

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 
 /**
  * Reports evicted documents in FORGET, so that the sender no longer assumes that we hold them. An eviction is
@@ -67,13 +68,13 @@ final class EvictionReporter {
     /**
      * Returns the documents that the commit has evicted, at most one more than may be unconfirmed.
      *
-     * @param arrivedUpTo our commit up to which none of our changes is in flight to the remote peer
+     * @param mayBeInFlight tests whether we may be sending a version of a snapshot to the remote peer
      */
-    List<DocumentKey> evictedBy(Commit commit, long arrivedUpTo) {
+    List<DocumentKey> evictedBy(Commit commit, BiPredicate<Published, Record> mayBeInFlight) {
         List<DocumentKey> evicted = new ArrayList<>(commit.evictedInPlace());
         evicted.removeIf(this::isLost);
         for (Touch touch : commit.touched()) {
-            if (touch.evicted() && (!isLost(touch.key()) || mayArriveLate(commit, touch.key(), arrivedUpTo))) {
+            if (touch.evicted() && (!isLost(touch.key()) || mayArriveLate(commit, touch.key(), mayBeInFlight))) {
                 evicted.add(touch.key());
                 if (SyncThreshold.UNCONFIRMED_EVICTIONS.isExceededBy(evicted.size())) {
                     break;
@@ -95,12 +96,9 @@ final class EvictionReporter {
     }
 
     /** A gain would miss a version that our server commits only afterwards, and that it takes for one that we hold. */
-    private boolean mayArriveLate(Commit eviction, DocumentKey key, long arrivedUpTo) {
-        if (arrivedUpTo >= eviction.id() || !context.remote().publishesSets()) {
-            return false;
-        }
-        Record evicted = eviction.before().record(key);
-        return evicted != null && evicted.commit() > arrivedUpTo;
+    private boolean mayArriveLate(Commit eviction, DocumentKey key, BiPredicate<Published, Record> mayBeInFlight) {
+        Record evicted = context.remote().publishesSets() ? eviction.before().record(key) : null;
+        return evicted != null && mayBeInFlight.test(eviction.before(), evicted);
     }
 
     /** Returns the evictions from this position on, in order; at most one more than a session reports. Off the loop. */

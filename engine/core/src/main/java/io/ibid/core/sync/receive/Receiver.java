@@ -6,6 +6,7 @@ import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SessionKey;
 import io.ibid.core.sync.context.SyncHost;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -358,15 +360,16 @@ public final class Receiver {
      * believes we hold.
      *
      * @param routedEvictions the evictions to report, if they are known; null to read them from the commit
-     * @param arrivedUpTo our commit up to which none of our changes is in flight to the remote peer
+     * @param mayBeInFlight tests whether we may be sending a version of a snapshot to the remote peer
      */
-    public void onCommit(Commit commit, @Nullable List<DocumentKey> routedEvictions, long arrivedUpTo) {
+    public void onCommit(
+            Commit commit, @Nullable List<DocumentKey> routedEvictions, BiPredicate<Published, Record> mayBeInFlight) {
         if (commit.origin() != null) {
             pipeline.onRemoteCommit();
         }
         if (commit.evicts() && !resumption.isClosed()) {
             List<DocumentKey> evicted =
-                    routedEvictions == null ? evictions.evictedBy(commit, arrivedUpTo) : routedEvictions;
+                    routedEvictions == null ? evictions.evictedBy(commit, mayBeInFlight) : routedEvictions;
             if (!evicted.isEmpty()) {
                 resumption.onEviction();
                 reportEvicted(evicted, commit.id());

@@ -11,6 +11,8 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.image.ChangeEntry;
+import io.ibid.core.store.image.ChangeValue;
+import io.ibid.core.store.image.Image;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.HiddenKeys;
@@ -860,6 +862,18 @@ public final class Sender {
         boolean isIdle =
                 isResumed() && !lanes.hasBackfill() && context.statistics().unacknowledgedDocuments() == 0;
         return isIdle ? Long.MAX_VALUE : syncedUpTo();
+    }
+
+    /** Returns whether a lane may have sent this version, and the remote peer has yet to commit it. */
+    public boolean mayBeInFlight(Published snapshot, Record record) {
+        if (record.commit() <= arrivedUpTo()) {
+            return false;
+        }
+        Image image = snapshot.image();
+        return !remote.storeId().equals(ChangeValue.of(image, record).origin(image.names()))
+                || lanes.all().stream()
+                        .anyMatch(
+                                lane -> record.commit() <= lane.subscriptions().originsTrustedAfter());
     }
 
     private void reportProgress() {

@@ -261,7 +261,7 @@ public final class Session implements Link.Handler, SessionContext {
                 sender().sendNextUnitAsDigests();
             }
             sender().onCommit(commit);
-            receiver().onCommit(commit, routedEvictions, sender().arrivedUpTo());
+            receiver().onCommit(commit, routedEvictions, sender()::mayBeInFlight);
         });
     }
 
