@@ -65,7 +65,7 @@ class KnownPermitsTest {
     }
 
     @Test
-    void a_running_peer_drops_foreign_permits_35_days_after_their_expiry() {
+    void a_running_server_drops_foreign_permits_35_days_after_their_expiry() {
         List<WritePermit> all = List.of(
                 permit(OTHER, "ann", NOW_MS - TimeUnit.DAYS.toMillis(36)),
                 permit(OTHER, "bob", NOW_MS - TimeUnit.DAYS.toMillis(34)),

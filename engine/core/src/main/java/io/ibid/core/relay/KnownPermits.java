@@ -221,13 +221,14 @@ public final class KnownPermits {
         onStored.run();
     }
 
-    /** Drops the outdated permits of other devices. If the clock is wrong, later sessions bring them again. */
+    /** Drops a server's outdated permits. A device drops its stored ones when it opens. */
     public void expire() {
-        List<KnownPermit> dropped = all.stream()
-                .filter(known -> known.isOutdated() && !own.contains(known))
-                .toList();
-        dropped.forEach(this::remove);
-        store(null, dropped);
+        if (storage == null) {
+            all.stream()
+                    .filter(known -> known.isOutdated() && !own.contains(known))
+                    .toList()
+                    .forEach(this::remove);
+        }
     }
 
     /** Returns the permits that the added one replaces, or displaces at a bound. */

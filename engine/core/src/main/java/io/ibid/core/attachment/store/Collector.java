@@ -70,7 +70,7 @@ public final class Collector {
     /** The blobs that were discarded while they were in use. */
     private final SortedSet<AttachmentId> discarded = new TreeSet<>();
 
-    private final boolean isServer;
+    final boolean isServer;
     private LongSupplier graceMs = () -> Long.MAX_VALUE;
     private Supplier<UnreferencedBlobs.Awaited> awaited = () -> (commit, grace) -> true;
     private long scheduledForGraceMs;

@@ -229,11 +229,11 @@ public final class UnreferencedBlobs {
         }
     }
 
-    /** A blob may wait for years, and a new reference ends its grace period. So only its erasure looks for one again. */
+    /** A server's blob may wait for years, and a new reference ends that. So only its erasure looks for one again. */
     private ScannedBlob scan(BlobTable.Entry entry, Published now, PlainAttachmentTokens plain) {
         AttachmentId id = entry.id();
         Grace grace = inventory.table.grace(id);
-        boolean isWaiting = grace.unreferencedSinceMs() != 0;
+        boolean isWaiting = collector.isServer && grace.unreferencedSinceMs() != 0;
         boolean isReferenced = (!isWaiting && now.isReferenced(id)) || plain.documentOf(id) != null;
         return new ScannedBlob(new Candidate(id, entry.head(), isReferenced), grace);
     }
