@@ -64,6 +64,25 @@ class FolderCommandsTest {
     }
 
     @Test
+    void the_only_database_of_a_folder_needs_no_name() {
+        run("dql", "INSERT INTO cars DOCUMENTS ({'_id':'1'})", "--database", "one");
+
+        assertThat(run("dql", "--format", "json", "SELECT * FROM cars")).isEqualTo(ended(0, "{\"_id\":\"1\"}\n", ""));
+        assertThat(run("check").out()).contains("the database one in");
+    }
+
+    @Test
+    void a_folder_with_several_databases_names_the_choices() {
+        List.of("one", "two").forEach(id -> run("dql", "SELECT * FROM cars", "--database", id));
+
+        Ended ended = run("dql", "SELECT * FROM cars");
+
+        assertThat(ended.code()).isEqualTo(2);
+        assertThat(ended.err()).contains("has the databases one, two; name one with --database ID");
+        assertThat(folder.resolve("data/demo")).doesNotExist();
+    }
+
+    @Test
     @Tag("slow")
     void the_commands_accept_the_persistence_directory_of_an_app() throws IOException {
         Path app = folder.resolve("ditto-shop");

@@ -273,7 +273,7 @@ public final class ApiClient implements AutoCloseable {
     /** Returns the failure for a connection that could not be made, or broke. */
     public CommandFailure unanswered(@Nullable Throwable cause) {
         if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
-            return CommandFailure.failure("cannot connect to " + origin());
+            return CommandFailure.failure("cannot connect to " + origin() + "; check that a server runs at this URL");
         }
         for (Throwable inner = cause; inner != null; inner = inner.getCause()) {
             if (inner instanceof CertificateException rejected) {
@@ -312,7 +312,8 @@ public final class ApiClient implements AutoCloseable {
             return unanswered(broken);
         }
         String problem = errorField(body, "description");
-        if (response.statusCode() == 401) {
+        boolean isForbiddenWrite = ErrorCode.PERMISSION_DENIED.text().equals(errorField(body, "code"));
+        if (response.statusCode() == 401 && !isForbiddenWrite) {
             return CommandFailure.failure(
                     apiKey == null
                             ? "the server requires an API key: add --api-key KEY"

@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -186,22 +185,13 @@ public final class BackupCommand implements Callable<Integer> {
     private List<DataFolder.Found> databasesIn(String dataFolder) {
         DataFolder.Found named = DataFolder.findAlsoOfApp(dataFolder, database);
         boolean isOne = database != null || DataFolder.isDatabase(Path.of(dataFolder));
-        try (Stream<DataFolder.Found> folders = isOne
-                ? Stream.of(named)
-                : Files.list(Path.of(dataFolder))
-                        .sorted()
-                        .filter(DatabaseDirectory::hasStore)
-                        .map(folder -> DataFolder.find(dataFolder, String.valueOf(folder.getFileName())))) {
-            List<DataFolder.Found> databases = folders.filter(found -> DatabaseDirectory.hasStore(found.folder()))
-                    .toList();
-            if (databases.isEmpty()) {
-                throw CommandFailure.failure(
-                        "there is no database " + (database == null ? "" : database + " ") + "in " + dataFolder);
-            }
-            return databases;
-        } catch (IOException e) {
-            throw CommandFailure.failure("cannot read " + dataFolder + ": " + FileErrors.reason(e));
+        List<DataFolder.Found> databases = isOne ? List.of(named) : DataFolder.listIn(dataFolder);
+        if (databases.isEmpty()
+                || !DatabaseDirectory.hasStore(databases.getFirst().folder())) {
+            throw CommandFailure.failure(
+                    "there is no database " + (database == null ? "" : database + " ") + "in " + dataFolder);
         }
+        return databases;
     }
 
     private String verify(Path partial) throws IOException {

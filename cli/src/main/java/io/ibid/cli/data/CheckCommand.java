@@ -74,7 +74,7 @@ public final class CheckCommand implements Callable<Integer> {
             names = "--database",
             paramLabel = "ID",
             defaultValue = DataFolder.DATABASE,
-            description = "The database id, which is also its folder in DIR. Default: demo.")
+            description = "The database id, which is also its folder in DIR. Default: the only one there, or demo.")
     private String database;
 
     @Mixin
@@ -164,7 +164,7 @@ public final class CheckCommand implements Callable<Integer> {
         if (tempDir != null) {
             throw CommandFailure.usage("--temp-dir needs --archive");
         }
-        DataFolder.Found found = DataFolder.findAlsoOfApp(data, DataFolder.named(database, spec));
+        DataFolder.Found found = DataFolder.findOrOnly(data, DataFolder.named(database, spec));
         Path folder = found.folder();
         String databaseId = found.databaseId();
         if (!Files.isDirectory(folder)) {

@@ -4,8 +4,13 @@ import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.runtime.DatabaseConfigs;
 import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.FileErrors;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -63,6 +68,38 @@ public final class DataFolder {
         Found found = find(data, databaseId);
         Path ofApp = path(data).resolve(DatabaseDirectory.APP_PREFIX + found.databaseId());
         return !isDatabase(found.folder()) && isDatabase(ofApp) ? new Found(ofApp, found.databaseId()) : found;
+    }
+
+    /**
+     * Works like {@link #findAlsoOfApp}. But if the command names no database and DIR lacks the default one, it finds the
+     * only database in DIR, since an empty new one would pass for lost data.
+     *
+     * @throws CommandFailure if DIR has several
+     */
+    public static Found findOrOnly(String data, @Nullable String databaseId) {
+        Found found = findAlsoOfApp(data, databaseId);
+        if (databaseId != null || isDatabase(found.folder()) || !Files.isDirectory(path(data))) {
+            return found;
+        }
+        List<Found> all = listIn(data);
+        if (all.size() > 1) {
+            List<String> ids = all.stream().map(Found::databaseId).toList();
+            throw CommandFailure.usage(
+                    data + " has the databases " + String.join(", ", ids) + "; name one with --database ID");
+        }
+        return all.isEmpty() ? found : all.getFirst();
+    }
+
+    /** Returns the databases whose folders lie directly in DIR, in the order of their names. */
+    public static List<Found> listIn(String data) {
+        try (Stream<Path> folders = Files.list(path(data))) {
+            return folders.sorted()
+                    .filter(DatabaseDirectory::hasStore)
+                    .map(folder -> find(data, String.valueOf(folder.getFileName())))
+                    .toList();
+        } catch (IOException e) {
+            throw CommandFailure.failure("cannot read " + data + ": " + FileErrors.reason(e));
+        }
     }
 
     /**

@@ -34,7 +34,7 @@ public final class DatabaseChoice {
     @Option(
             names = "--database",
             paramLabel = "ID",
-            description = "The database id. Default: demo with --data, the server's database with --url.")
+            description = "The database id. Default: the server's, or the only one in DIR, or demo.")
     private @Nullable String database;
 
     /**
@@ -136,7 +136,7 @@ public final class DatabaseChoice {
             throw CommandFailure.usage("--data and --url cannot be used together");
         }
         server.requireNoClientOptions();
-        return DataFolder.findAlsoOfApp(data, database);
+        return DataFolder.findOrOnly(data, database);
     }
 
     public boolean isEncrypted() {

@@ -71,6 +71,12 @@ class ServerReleaseTest {
     }
 
     @Test
+    void a_forbidden_write_does_not_blame_the_key() throws IOException {
+        start(401, "{\"error\": {\"code\": \"query/permission-denied\", \"description\": \"Cannot delete it\"}}");
+        assertThatThrownBy(() -> client.call("GET", "keys", null)).hasMessage("Cannot delete it");
+    }
+
+    @Test
     void a_wrong_key_is_sent_once() throws IOException {
         start(401, "{}");
         assertThatThrownBy(() -> client.call("GET", "keys", null)).hasMessage("the server rejected the API key");
