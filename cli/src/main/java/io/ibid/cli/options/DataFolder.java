@@ -81,7 +81,9 @@ public final class DataFolder {
         if (databaseId != null || isDatabase(found.folder()) || !Files.isDirectory(path(data))) {
             return found;
         }
-        List<Found> all = listIn(data);
+        List<Found> all = listIn(data).stream()
+                .filter(each -> idOf(each.folder()).equals(each.databaseId()))
+                .toList();
         if (all.size() > 1) {
             List<String> ids = all.stream().map(Found::databaseId).toList();
             throw CommandFailure.usage(
