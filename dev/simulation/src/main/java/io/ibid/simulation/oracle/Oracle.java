@@ -399,7 +399,7 @@ public final class Oracle {
         SortedSet<SimulatedQuery> ordered = guarantees.orderedBy(peer, sender, token);
         Predicate<DocumentKey> isOvertaken = key -> guarantees.isLeftOut(peer, key, ordered);
         openGaps(shown, isOvertaken);
-        noteAwaited(peer, state, sender, token == null ? null : token.partial());
+        noteAwaited(peer, state, sender, token);
         Restrictions restrictions = guarantees.restrictions();
         Predicate<DocumentKey> mayBeWithheld = key -> !restrictions.isEmpty()
                 && (owner == null || token == null
@@ -444,22 +444,25 @@ public final class Oracle {
         return query.isMutable() ? query.collection().equals(key.collection()) : query.covers(key);
     }
 
-    private void noteAwaited(int peer, Published state, StoreId sender, ResumeToken.@Nullable Partial backfill) {
+    private void noteAwaited(int peer, Published state, StoreId sender, @Nullable ResumeToken token) {
         PeerView shown = shown(peer);
-        if (backfill == null) {
+        if (token == null || token.partial() == null) {
             shown.awaited.remove(sender);
             shown.earlyRows.remove(sender);
             return;
         }
         guarantees.showsInPart(peer);
-        Set<SimulatedQuery> queries = guarantees.queriesAmong(peer, backfill.queries());
+        Set<SimulatedQuery> queries =
+                guarantees.queriesAmong(peer, token.partial().queries());
         TreeMap<DocumentKey, VersionVector> awaited = new TreeMap<>(shown.need);
         awaited.keySet().removeIf(key -> queries.stream().noneMatch(query -> maySelect(query, key)));
         shown.awaited.put(sender, awaited);
         Set<DocumentKey> preceded = new TreeSet<>(awaited.keySet());
         preceded.removeIf(
                 key -> shown.needs(key).isAtMost(shown.latest(key)) || isInOrder(peer, key, state.record(key)));
-        shown.earlyRows.put(sender, new PeerView.EarlyRows(queries, preceded));
+        Set<SimulatedQuery> ofSender = guarantees.queriesAmong(peer, token.complete());
+        ofSender.addAll(queries);
+        shown.earlyRows.put(sender, new PeerView.EarlyRows(ofSender, preceded));
     }
 
     /** Opens a gap for each document that a visible change depends on, and that the unit was allowed to omit. */

@@ -57,7 +57,7 @@ final class PeerView {
     record Decision(Written transaction, long commit) {}
 
     /**
-     * @param queries those of the backfill
+     * @param queries those of the backfill, and those that its sender has completed
      * @param preceded the missing documents that the rows were allowed to precede
      */
     record EarlyRows(Set<SimulatedQuery> queries, Set<DocumentKey> preceded) {
