@@ -143,6 +143,7 @@ class UndoCommandTest {
         String span = "--from " + mistake + " --to " + removal;
 
         assertThat(undo(0, "--from " + removal)).contains("no commit", "members: left out");
+        assertThat(undo(0, "--from " + mistake + " --to " + mistake)).doesNotContain("members");
         assertThat(undo(0, span + " --collection products")).doesNotContain("permissions");
         assertThat(undo(0, span + " --apply")).contains("members: left out").doesNotContain("products: left out");
         assertThat(products(server.database)).isNotEmpty();

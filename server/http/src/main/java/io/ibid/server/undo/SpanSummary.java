@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The commits of a span that change documents. Of many, it keeps the largest. Confined to one thread. */
@@ -29,6 +30,9 @@ final class SpanSummary {
 
     /** The requested origins that have no such commit. */
     private final SortedSet<String> absentOrigins;
+
+    /** The collections that the request skips, and that the span changes. */
+    private final SortedSet<String> skippedMemberships = new TreeSet<>();
 
     private long commits;
     private long first;
@@ -69,6 +73,18 @@ final class SpanSummary {
         if (listed.size() > LISTED_COMMITS) {
             listed.remove();
         }
+    }
+
+    void addSkippedMemberships(Predicate<String> isChanged) {
+        for (String collection : request.skippedMemberships()) {
+            if (!skippedMemberships.contains(collection) && isChanged.test(collection)) {
+                skippedMemberships.add(collection);
+            }
+        }
+    }
+
+    SortedSet<String> skippedMemberships() {
+        return skippedMemberships;
     }
 
     /** Returns why the mistaken commits are not known, or null. */

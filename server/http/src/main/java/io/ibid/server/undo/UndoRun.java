@@ -24,6 +24,7 @@ import io.ibid.server.http.Failure;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -144,7 +145,10 @@ public final class UndoRun {
                     return patience.await(idleRounds);
                 });
             }
-            scan(span, mistakes, tables.trail(), request::selectsOrigin, commit -> summary.add(commit, span.time()));
+            scan(span, mistakes, tables.trail(), request::selectsOrigin, (scan, commit) -> {
+                summary.add(commit, span.time());
+                summary.addSkippedMemberships(scan::hasJustChanged);
+            });
             Undoing undoing = new Undoing(this, database, request, summary, span, mistakes, tables);
             String obstacle = summary.obstacle();
             return obstacle == null
@@ -224,13 +228,13 @@ public final class UndoRun {
             MistakeTable mistakes,
             ConnectorTrail trail,
             Predicate<String> origins,
-            Consumer<SpanCommit> observer) {
+            BiConsumer<SpanScan, SpanCommit> observer) {
         begin("reading");
         Reader reader = new Reader(span, origins);
         try (SpanScan scan = new SpanScan(reader, reader, mistakes, trail)) {
             for (SpanCommit commit = scan.next(); commit != null; commit = scan.next()) {
                 advance(0);
-                observer.accept(commit);
+                observer.accept(scan, commit);
             }
         }
     }

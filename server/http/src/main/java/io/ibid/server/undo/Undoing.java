@@ -130,7 +130,7 @@ final class Undoing {
 
     private void scanLaterCommits() {
         try (ArchivedSpan later = run.openSpan(new RestorePoint.Commit(scannedCommit), RestorePoint.NEWEST)) {
-            run.scan(later, mistakes, tables.trail(), origin -> false, commit -> {});
+            run.scan(later, mistakes, tables.trail(), origin -> false, (scan, commit) -> {});
             scannedCommit = later.commit();
         } catch (IbidException e) {
             if (e.code() != ErrorCode.VALIDATION || mistakes.hasRestartedCounter()) {
@@ -320,7 +320,7 @@ final class Undoing {
                 .put("refused", texts(tables.objections().keySet()))
                 .put("unselectedChildren", texts(tables.unselectedChildren(effects::hasRestored)))
                 .put("memberships", texts(membershipCollections(effects)))
-                .put("skippedMemberships", texts(request.skippedMemberships()))
+                .put("skippedMemberships", texts(summary.skippedMemberships()))
                 .put("unaccepted", unaccepted == null ? Value.NULL : Value.of(unaccepted))
                 .build();
     }

@@ -2293,7 +2293,7 @@ components:
         obstacle: {type: string, nullable: true, description: Why the request cannot be applied as it is.}
         refused: {type: array, items: {type: string}, description: The connected collections whose undo would not be right. `obstacle` has the reasons.}
         memberships: {type: array, items: {type: string}, description: The changed collections that the sets of logins read. Removed members can regain access.}
-        skippedMemberships: {type: array, items: {type: string}, description: The collections that are left out because sets read them. Name them to undo them.}
+        skippedMemberships: {type: array, items: {type: string}, description: The changed collections that are left out because sets read them. Name them to undo them.}
         unselectedChildren: {type: array, items: {type: string}, description: The collections to which a deletion cascades and that the request leaves out.}
         unaccepted: {type: string, nullable: true, description: The writes of an earlier run that PostgreSQL has not accepted. With `apply` they are an error.}
     SettingList:
