@@ -192,6 +192,14 @@ public final class Rules {
         return !coversAll(collection) && conditions(collection).stream().anyMatch(rule -> rule.bySets() != null);
     }
 
+    /** Returns whether the collection has rules, of which none can hold until an empty set gains a value. */
+    public boolean needsEmptySet(String collection) {
+        return namesSets(collection)
+                && conditions(collection).stream()
+                        .map(Condition::bySets)
+                        .allMatch(rule -> rule != null && rule.needsEmptySet());
+    }
+
     /** Returns how many values of sets the rules of the collection list. */
     public long setValues(String collection) {
         return conditions(collection).stream()

@@ -121,6 +121,28 @@ public final class SetCondition implements IdCondition {
                 .sum();
     }
 
+    /** Returns whether no row matches until an empty set gains a value. */
+    public boolean needsEmptySet() {
+        return needsEmptySet(where);
+    }
+
+    private boolean needsEmptySet(Expression test) {
+        return switch (test) {
+            case Expression.And all -> all.operands().stream().anyMatch(this::needsEmptySet);
+            case Expression.Or any -> any.operands().stream().allMatch(this::needsEmptySet);
+            case Expression.InArray in -> !in.negated() && isEmptySet(in.array());
+            case Expression.Quantified loop ->
+                loop.quantifier() != Expression.Quantifier.EVERY
+                        && isEmptySet(loop.loop().source());
+            default -> false;
+        };
+    }
+
+    private boolean isEmptySet(Expression operand) {
+        return operand instanceof Expression.Parameter set
+                && ((Value.Array) arguments.get(set.name())).elements().isEmpty();
+    }
+
     public boolean matches(Row row) {
         return filter.matches(row);
     }

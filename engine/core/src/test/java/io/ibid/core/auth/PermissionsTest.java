@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
+import io.ibid.core.query.SetCondition;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
+import io.ibid.core.value.MerkleSet;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -24,6 +26,22 @@ class PermissionsTest {
     private static Permissions reading(String... rules) {
         Value list = new Value.Array(Arrays.stream(rules).<Value>map(Value::of).toList());
         return Permissions.parse("{\"read\":{\"queriesByCollection\":{\"orders\":" + Json.write(list) + "}}}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            _id IN :empty                                | true
+            _id IN :empty AND _id IN :filled             | true
+            ANY x IN :empty SATISFIES x = _id END        | true
+            _id IN :filled                               | false
+            _id IN :empty OR _id = 1                     | false
+            _id NOT IN :empty                            | false
+            EVERY x IN :empty SATISFIES x = _id END      | false
+            """)
+    void a_rule_needs_an_empty_set_only_if_it_holds_for_nothing(String rule, boolean needsEmptySet) {
+        SetCondition condition = SetCondition.of("SELECT * FROM orders WHERE " + rule)
+                .with(set -> set.equals("filled") ? MerkleSet.of(List.of(Value.of(1))) : MerkleSet.EMPTY);
+        assertThat(condition.needsEmptySet()).isEqualTo(needsEmptySet);
     }
 
     @ParameterizedTest

@@ -80,6 +80,8 @@ public enum Cause {
             "Start every server of the cell with --connect and --subscribe. If it is no longer a cell, replace its SmallPeersOnly scopes by AllPeers."),
     RIGHTS_OUTDATED("Connect this device to the server itself. A neighbour cannot bring it new rights."),
     PERMISSION_DENIED("Grant the permission at the identity provider, and let the device log in again."),
+    NO_MEMBERSHIP(
+            "If the user should have access, add the membership; that needs no new login. ibid permissions USER shows the rules and sets."),
     SET_FAILING(
             "Correct the set's query at the login provider, and let the user log in again. If the store is damaged, repair that."),
     SET_TRUNCATED(SetLimit.SERVER.remedy()),

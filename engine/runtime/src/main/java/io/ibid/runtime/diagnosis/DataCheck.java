@@ -6,6 +6,7 @@ import static io.ibid.runtime.diagnosis.Sentences.quoted;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.LoginSets;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.auth.Rules;
 import io.ibid.core.auth.SetLimit;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.SubscriptionQuery;
@@ -33,6 +34,7 @@ final class DataCheck {
         DataCheck check = new DataCheck(facts);
         check.checkOwnSubscriptions();
         check.checkOwnSets();
+        check.checkOwnMemberships();
         check.checkAgeOfRights();
         for (Neighbour neighbour : facts.sync().neighbours()) {
             check.checkClock(neighbour);
@@ -62,6 +64,19 @@ final class DataCheck {
             for (String set : sets == null ? List.<String>of() : sets.at(limit)) {
                 findings.add(Finding.ofSet(limit, set, facts.sync().grant().userId(), null, null));
             }
+        }
+    }
+
+    /** A server does not report this, because some of its users may always be off duty. */
+    private void checkOwnMemberships() {
+        Rules read = facts.sync().ownPermissions().read();
+        List<String> collections =
+                collectionsOfUsers(facts.sync().subscriptions()).toList();
+        if (!collections.isEmpty() && collections.stream().allMatch(read::needsEmptySet)) {
+            findings.add(new Finding(
+                    Cause.NO_MEMBERSHIP,
+                    "This peer receives no documents, because its subscriptions need sets that are empty for the user "
+                            + quoted(facts.sync().grant().userId()) + "."));
         }
     }
 
@@ -101,11 +116,15 @@ final class DataCheck {
     }
 
     private static Stream<String> unreadable(List<SubscriptionQuery> subscriptions, Grant grant) {
+        return collectionsOfUsers(subscriptions)
+                .filter(collection -> !grant.permissions().mayReadSome(collection));
+    }
+
+    private static Stream<String> collectionsOfUsers(List<SubscriptionQuery> subscriptions) {
         return subscriptions.stream()
                 .filter(query -> !query.isSystem())
                 .map(SubscriptionQuery::collection)
-                .filter(collection -> !collection.equals(DocumentKey.SMALL_PEER_INFO)
-                        && !grant.permissions().mayReadSome(collection));
+                .filter(collection -> !collection.equals(DocumentKey.SMALL_PEER_INFO));
     }
 
     private void checkClock(Neighbour neighbour) {

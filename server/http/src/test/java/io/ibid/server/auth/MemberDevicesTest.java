@@ -100,6 +100,19 @@ final class MemberDevicesTest {
     }
 
     @Test
+    void a_device_reports_that_its_user_has_no_membership() {
+        String findings = "SELECT * FROM system:sync_diagnosis WHERE cause = 'no_membership'";
+        assertThat(rows(device, findings)).isEmpty();
+
+        rows(server, remove("a", "ann"));
+        assertThat(awaitFinding("no_membership")).contains("ann", "add the membership");
+        assertThat(rows(server, findings)).isEmpty();
+
+        rows(server, share("b", "ann"));
+        Wait.until(() -> rows(device, findings).isEmpty());
+    }
+
+    @Test
     void only_a_revocation_needs_a_new_login_to_take_effect() {
         rows(server, share("b", "ann"));
         awaitJobs(device, "a", "b");
