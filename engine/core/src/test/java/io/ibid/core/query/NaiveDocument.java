@@ -5,6 +5,7 @@ import static io.ibid.core.query.NaiveOperators.arithmetic;
 import io.ibid.core.query.syntax.Command.FieldDefinition;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
+import io.ibid.core.value.ValueOrder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,10 @@ final class NaiveDocument {
             FieldType later =
                     time(FieldType.PN_COUNTER) > time(FieldType.COUNTER) ? FieldType.PN_COUNTER : FieldType.COUNTER;
             return time(later) == NEVER ? null : later;
+        }
+
+        boolean hasPnCount(Value count) {
+            return ValueOrder.compare(values.get(FieldType.PN_COUNTER), count) == 0;
         }
 
         Value shown(@Nullable FieldDefinition definition, boolean strict) {

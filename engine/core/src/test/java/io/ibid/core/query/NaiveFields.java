@@ -73,7 +73,11 @@ record NaiveFields(List<FieldDefinition> definitions, boolean strict, long time)
         if (counter != null && !strict && document.at(path).shownType(null, false) == counter) {
             require(count != null || !(value instanceof Value.Float || value instanceof Value.Text), "a count");
         }
-        if (counter != null && count != null) {
+        if (counter == FieldType.PN_COUNTER
+                && count != null
+                && !document.at(path).hasPnCount(count)) {
+            document.unset(path, counter); // it cannot restart, so it becomes a plain number
+        } else if (counter != null && count != null) {
             setCounter(document, path, counter, count);
             if (!strict) {
                 return;
