@@ -1,7 +1,9 @@
 # A server for development on this machine: ibid serve --config server.yaml
 # The keys are the options of ibid serve. Relative paths are relative to this file.
 
-data: ditto-server
+data: ditto-server/data
+# The continuous backup, which ibid undo reads. In production it belongs on another disk.
+archive: ditto-server/archive
 database: tasks
 schema: schema.dql
 http: 127.0.0.1:4080
