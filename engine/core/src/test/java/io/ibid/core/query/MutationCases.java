@@ -189,7 +189,7 @@ final class MutationCases extends SelectCases {
                 apply.isEmpty() ? "" : join("APPLY", String.join(",", apply)),
                 set.isEmpty() ? "" : join(keyword("SET"), String.join("," + GAP, set)),
                 unset.isEmpty() ? "" : join("UNSET", String.join(",", unset)),
-                saves && !maybe(3) ? "" : where(), // a save fails if it finds no document
+                (saves ? !maybe(3) : maybe(4)) ? "" : where(), // a save fails if it finds no document
                 total(),
                 returning());
     }
