@@ -6,7 +6,7 @@ import io.ibid.cli.options.S3Options;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cluster.archive.ArchiveRestore;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.server.auth.RestoredCredentials;
 import io.ibid.server.backup.BackupFile;
@@ -261,7 +261,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
     private record Holding(RestoredCredentials credentials) implements Restore.Amendment {
         @Override
-        public List<String> apply(String databaseId, Path folder, DataCipher cipher, Checkpoint store)
+        public List<String> apply(String databaseId, Path folder, DataCipher cipher, StoreCheckpoint store)
                 throws IOException {
             List<String> notes = new ArrayList<>(credentials.apply(databaseId, folder, cipher, store));
             notes.addAll(RestoredFeeds.hold(databaseId, store, credentials.now()));

@@ -84,12 +84,12 @@ class ArbitraryCheckpointsTest extends SessionFixture {
         }
     }
 
-    private Message.Checkpoint anyCheckpoint() {
+    private Message.LaneCheckpoint anyCheckpoint() {
         try (Published now = Lab.process(server).database().published()) {
             long head = now.commitId();
             long commit = random.nextLong(head + 1);
             long checkedAt = random.nextLong(commit + 1);
-            return new Message.Checkpoint(
+            return new Message.LaneCheckpoint(
                     commit,
                     random.nextBoolean() ? anyCar() : null,
                     head,

@@ -15,7 +15,7 @@ import io.ibid.core.database.Database;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.storage.Snapshot;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.image.Grace;
 import io.ibid.core.store.record.AttachmentToken;
@@ -170,7 +170,7 @@ class BlobErasureTest {
         assertThat(has(photo)).isTrue();
         try (Snapshot snapshot = server.disk().snapshot()) {
             assertThat(Grace.of(snapshot, photo.id()).unreferencedSinceMs()).isPositive();
-            new Checkpoint(snapshot, snapshot)
+            new StoreCheckpoint(snapshot, snapshot)
                     .forEachEntry((key, value) -> assertThat(Grace.isKey(key)).isFalse());
         }
 

@@ -173,7 +173,7 @@ class IdOrderTest extends SessionFixture {
                 .toList();
     }
 
-    private List<Message.Checkpoint> checkpoints() {
+    private List<Message.LaneCheckpoint> checkpoints() {
         return sentBy(server, Message.Chunk.class)
                 .map(Message.Chunk::checkpoint)
                 .filter(Objects::nonNull)
@@ -250,7 +250,7 @@ class IdOrderTest extends SessionFixture {
                 .isIn(ids.subList(DOCUMENTS - DOCUMENTS_PER_COMMIT, DOCUMENTS));
         if (selected == Selection.READ_RULE) {
             assertThat(checkpoints())
-                    .extracting(Message.Checkpoint::document)
+                    .extracting(Message.LaneCheckpoint::document)
                     .isNotEmpty()
                     .isSubsetOf(sent);
         }

@@ -19,7 +19,7 @@ import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.StoreIdentity;
-import io.ibid.core.store.image.Token;
+import io.ibid.core.store.image.StoredResumeToken;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.StoreId;
@@ -235,7 +235,7 @@ class PartsUnderPowerCutTest {
                 assertThat(published.commitId()).isEqualTo(1);
                 assertThat(content(published)).hasSize(DOCUMENTS);
             }
-            Token token = published.token(SENDER);
+            StoredResumeToken token = published.token(SENDER);
             assertThat(token != null).isEqualTo(isThere);
             try (Snapshot snapshot = disk.snapshot()) {
                 assertThat(Check.run(snapshot)).isEmpty();

@@ -400,7 +400,7 @@ class RecordedSessionTest extends SessionFixture {
                 .replace("ListRequest[", "ListPlease[");
     }
 
-    private static String told(Message.@Nullable Checkpoint reached) {
+    private static String told(Message.@Nullable LaneCheckpoint reached) {
         return reached == null
                 ? ""
                 : " up to " + reached.commit() + " "

@@ -20,7 +20,7 @@ import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.StoreIdentity;
-import io.ibid.core.store.image.Token;
+import io.ibid.core.store.image.StoredResumeToken;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.StoreId;
@@ -149,7 +149,7 @@ class StoreUnderPowerCutTest {
                 long found = published.commitId();
                 assertThat(found).isGreaterThanOrEqualTo(acknowledged);
                 assertThat(content(published)).isEqualTo(contentByCommit.get(found));
-                Token token = published.token(SENDER);
+                StoredResumeToken token = published.token(SENDER);
                 assertThat(token == null ? 0 : token.ownCommit()).isLessThanOrEqualTo(found);
             }
             try (Snapshot snapshot = disk.snapshot()) {

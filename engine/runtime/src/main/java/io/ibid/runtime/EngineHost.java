@@ -52,7 +52,7 @@ public interface EngineHost extends StatementHost {
     SystemCollection logs();
 
     /** Returns the log that a server may request, or null while the host keeps none. */
-    default LogUploads.@Nullable Archive logArchive() {
+    default LogUploads.@Nullable LogArchive logArchive() {
         return null;
     }
 

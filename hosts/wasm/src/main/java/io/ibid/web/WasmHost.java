@@ -164,7 +164,7 @@ public final class WasmHost implements EngineHost {
     }
 
     @Override
-    public LogUploads.Archive logArchive() {
+    public LogUploads.LogArchive logArchive() {
         return out -> out.write(log.archive());
     }
 

@@ -733,7 +733,9 @@ class ConnectorTest extends ConnectorFixture {
         connectors.close();
         dql("UPDATE stock SET note = 'b' WHERE _id = 1");
         FieldWrite increment = new FieldWrite(
-                io.ibid.core.value.Path.of("shelf"), new Dot(5, new Actor(1, 1)), new FieldWrite.Share(0, 0, 0, -1));
+                io.ibid.core.value.Path.of("shelf"),
+                new Dot(5, new Actor(1, 1)),
+                new FieldWrite.CounterShare(0, 0, 0, -1));
         FeedEvent merge = new ConnectorEvent(
                         1_000,
                         new DocumentKey("stock", DocumentId.of(Value.of(1))),

@@ -5,7 +5,7 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.value.Json;
@@ -35,7 +35,7 @@ public final class MemoryArchive implements StoreRecorder {
         if (batches.isEmpty()) {
             Batch base = new Batch();
             try (Snapshot snapshot = store.snapshot()) {
-                Checkpoint.forEachRawEntry(snapshot, base::put);
+                StoreCheckpoint.forEachRawEntry(snapshot, base::put);
             }
             batches.add(List.copyOf(base.operations()));
         }

@@ -17,7 +17,7 @@ import io.ibid.transfer.csv.CsvDocumentWriter.Destination;
 import io.ibid.transfer.file.DocumentWriter;
 import io.ibid.transfer.file.TypedDocument;
 import io.ibid.transfer.file.Warnings;
-import io.ibid.transfer.json.ArchiveWriter;
+import io.ibid.transfer.json.ExportArchiveWriter;
 import io.ibid.transfer.json.JsonDocumentWriter;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Count;
@@ -161,7 +161,7 @@ public final class Exporter {
         List<Value.Struct> indexes = rows("SELECT * FROM system:indexes", Value.Struct.EMPTY);
         List<String> collections = collection == null ? allCollections(indexes) : List.of(collection);
         countForProgress(collections);
-        ArchiveWriter archive = new ArchiveWriter(out, collections);
+        ExportArchiveWriter archive = new ExportArchiveWriter(out, collections);
         for (String name : collections) {
             archive.beginCollection(name);
             for (Value.Struct index : indexes) {
@@ -187,7 +187,7 @@ public final class Exporter {
         return List.copyOf(names);
     }
 
-    private void writeDocuments(ArchiveWriter archive, String name) throws IOException {
+    private void writeDocuments(ExportArchiveWriter archive, String name) throws IOException {
         Set<AttachmentId> written =
                 new HashSet<>(); // for each collection, because one can be imported without the others
         String from = reference(name);
@@ -212,7 +212,7 @@ public final class Exporter {
         }
     }
 
-    private void writeAttachment(ArchiveWriter archive, AttachmentId id, String name, TypedDocument document)
+    private void writeAttachment(ExportArchiveWriter archive, AttachmentId id, String name, TypedDocument document)
             throws IOException {
         DatabaseClient.Content content = client.openAttachment(id);
         if (content == null) {

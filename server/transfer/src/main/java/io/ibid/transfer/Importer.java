@@ -15,7 +15,7 @@ import io.ibid.transfer.file.FileName;
 import io.ibid.transfer.file.InputFile;
 import io.ibid.transfer.file.TypedDocument;
 import io.ibid.transfer.file.Warnings;
-import io.ibid.transfer.json.ArchiveSource;
+import io.ibid.transfer.json.ExportArchiveSource;
 import io.ibid.transfer.json.JsonOptions;
 import io.ibid.transfer.json.JsonSource;
 import io.ibid.transfer.message.CommandFailure;
@@ -164,7 +164,7 @@ public final class Importer {
     /** Detects the format from the file's content, or from its name if the content is ambiguous. */
     private EntrySource detect(InputFile file) {
         String extension = file.name().extension();
-        boolean isArchive = ArchiveSource.recognizes(file) || extension.equals("ibid");
+        boolean isArchive = ExportArchiveSource.recognizes(file) || extension.equals("ibid");
         boolean isNamedTable = extension.equals("csv") || extension.equals("tsv");
         boolean isJson = JsonSource.recognizes(file)
                 || extension.equals("json")
@@ -193,7 +193,7 @@ public final class Importer {
                 throw CommandFailure.usage(
                         "--dates is for JSON and CSV; " + file.name() + " is an archive, which keeps its values");
             }
-            return new ArchiveSource(file, collection, warnings);
+            return new ExportArchiveSource(file, collection, warnings);
         }
         if (collection == null) {
             throw CommandFailure.usage(

@@ -4,7 +4,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.Neighbor;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.SignedVersion;
-import io.ibid.core.store.image.Token;
+import io.ibid.core.store.image.StoredResumeToken;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.DocumentKey;
@@ -80,7 +80,7 @@ public final class MeshOracle {
      * subscription.
      */
     public void tokenHolds(int peer, Published state, StoreId sender) {
-        Token stored = state.token(sender);
+        StoredResumeToken stored = state.token(sender);
         ResumeToken token = stored == null ? null : ResumeToken.decode(stored.bytes());
         Integer other = token == null ? null : oracle.ownerOf(sender, token);
         if (token != null && other != null) {
@@ -109,7 +109,7 @@ public final class MeshOracle {
 
     /** Records the subscriptions for which the peer has a complete backfill from the sender. */
     private void backfilled(int peer, Published state, StoreId sender) {
-        Token stored = state.token(sender);
+        StoredResumeToken stored = state.token(sender);
         if (stored != null && conditions.changesSubscriptions()) {
             ResumeToken token = ResumeToken.decode(stored.bytes());
             oracle.guarantees().backfilled(peer, sender, oracle.guarantees().queriesAmong(peer, token.complete()));

@@ -17,7 +17,7 @@ import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.Metadata;
-import io.ibid.core.store.image.Token;
+import io.ibid.core.store.image.StoredResumeToken;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -387,7 +387,7 @@ public final class Oracle {
      */
     private Predicate<DocumentKey> inheritGaps(int peer, Published state, StoreId sender) {
         PeerView shown = shown(peer);
-        Token stored = state.token(sender);
+        StoredResumeToken stored = state.token(sender);
         ResumeToken token = stored == null ? null : ResumeToken.decode(stored.bytes());
         Integer owner = token == null || token.commit() == 0 ? peerByStore.get(sender) : ownerOf(sender, token);
         if (owner != null) {
@@ -430,7 +430,7 @@ public final class Oracle {
     /** The last unit of a progressive backfill makes no commit if its sender has withheld or evicted all the rest. */
     private void inheritGapsOfEndedBackfills(int peer, Published state) {
         for (StoreId sender : List.copyOf(shown(peer).awaited.keySet())) {
-            Token stored = state.token(sender);
+            StoredResumeToken stored = state.token(sender);
             if (stored != null && ResumeToken.decode(stored.bytes()).partial() == null) {
                 inheritGaps(peer, state, sender);
             }
@@ -485,7 +485,7 @@ public final class Oracle {
 
     /** Returns the sender's commit in the stored resume token, or 0 without a token. */
     static long position(Published state, StoreId sender) {
-        Token stored = state.token(sender);
+        StoredResumeToken stored = state.token(sender);
         return stored == null ? 0 : ResumeToken.decode(stored.bytes()).commit();
     }
 

@@ -12,7 +12,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.sync.SyncEngine;
-import io.ibid.core.sync.progress.StoredTokens;
+import io.ibid.core.sync.progress.StoredResumeTokens;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -125,7 +125,7 @@ final class Housekeeping {
     /** Returns a new scan with the current settings. */
     private Reaper reaper() {
         SyncEngine sync = database.sync();
-        return new Reaper(config.purgeRule(sync.tombstones().hours()), StoredTokens::evictionsReportedUpTo);
+        return new Reaper(config.purgeRule(sync.tombstones().hours()), StoredResumeTokens::evictionsReportedUpTo);
     }
 
     private void step(ReportExpiry expiry) {

@@ -197,7 +197,7 @@ record Opening(Names names, Image image, long lease, boolean hasNewMarker) {
                                 + " offer it all their documents again",
                         identity.databaseId());
             }
-            if (hasMoved && !Checkpoint.RESTORED.equals(place)) { // a restore begins its own hold
+            if (hasMoved && !StoreCheckpoint.RESTORED.equals(place)) { // a restore begins its own hold
                 CopyHold.begin(snapshot, batch, clock.wallMs());
             }
             // Remote peers may have seen the commits that are in doubt.

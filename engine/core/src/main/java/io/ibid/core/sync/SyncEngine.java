@@ -49,8 +49,8 @@ import io.ibid.core.sync.progress.MisdatedDocuments;
 import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.progress.PeerRegistry;
 import io.ibid.core.sync.progress.ProgressiveSync;
+import io.ibid.core.sync.progress.ResumeTokenCache;
 import io.ibid.core.sync.progress.StoreIdRenewal;
-import io.ibid.core.sync.progress.TokenCache;
 import io.ibid.core.sync.receive.ReceiverRegistry;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.session.Session;
@@ -106,7 +106,7 @@ public final class SyncEngine {
             Writer writer,
             SetWatcher setWatcher,
             Supplier<StatementOptions> statements) {
-        TokenCache tokens = new TokenCache();
+        ResumeTokenCache tokens = new ResumeTokenCache();
         ProgressiveSync progressiveSync = new ProgressiveSync(
                 env.timers(), env.durable(), this::onProgressiveSyncStarted, this::onProgressiveSyncEnded);
         this.receivers = new ReceiverRegistry(env, config, writer, tokens, progressiveSync);

@@ -288,7 +288,10 @@ class UndoTest {
         assertThat(FieldWrite.between(backup, till.record("x").document()))
                 .filteredOn(write -> !UndoActors.contains(write.dot().actor()))
                 .extracting(FieldWrite::share)
-                .extracting(FieldWrite.Share::knownHlc, FieldWrite.Share::before, FieldWrite.Share::after)
+                .extracting(
+                        FieldWrite.CounterShare::knownHlc,
+                        FieldWrite.CounterShare::before,
+                        FieldWrite.CounterShare::after)
                 .containsExactly(tuple(pushedHlc, 0L, -7L));
     }
 

@@ -48,7 +48,7 @@ public final class LogUploads {
             + " log_requests.device_logs.uploaded_at = :now, log_requests.device_logs.logs = :logs WHERE _id = :device";
 
     /** The log that the host keeps. */
-    public interface Archive {
+    public interface LogArchive {
         /** Writes the log as gzip of JSON lines, and leaves the stream open. Runs off the loop. */
         void writeTo(OutputStream out) throws IOException;
     }
@@ -65,7 +65,7 @@ public final class LogUploads {
     private final Database database;
     private final Env env;
     private final AttachmentDriver attachments;
-    private final Supplier<@Nullable Archive> archives;
+    private final Supplier<@Nullable LogArchive> archives;
     private Phase phase = Phase.IDLE;
 
     /** The last request that found no log, so that it causes only one warning. */
@@ -73,7 +73,7 @@ public final class LogUploads {
 
     /** @param archives returns null while the host keeps no log */
     public LogUploads(
-            StatementRunner runner, Env env, AttachmentDriver attachments, Supplier<@Nullable Archive> archives) {
+            StatementRunner runner, Env env, AttachmentDriver attachments, Supplier<@Nullable LogArchive> archives) {
         this.runner = runner;
         this.database = runner.database();
         this.env = env;
@@ -126,7 +126,7 @@ public final class LogUploads {
     }
 
     private void upload(Value requestedAt) {
-        Archive archive = archives.get();
+        LogArchive archive = archives.get();
         if (archive == null) {
             if (!requestedAt.equals(warnedRequest)) {
                 warnedRequest = requestedAt;
@@ -145,7 +145,7 @@ public final class LogUploads {
         });
     }
 
-    private static void write(Archive archive, BlobUpload upload) {
+    private static void write(LogArchive archive, BlobUpload upload) {
         try {
             archive.writeTo(upload);
         } catch (IOException cause) {

@@ -42,7 +42,7 @@ final class Account {
     private final Renewal renewal;
     private final ExpirationHandlers handlers;
     private final UserSwitch userSwitch;
-    private final TokenExchange exchange;
+    private final LoginTokenExchange exchange;
     private final CredentialRefresh refresh;
     private final List<Attempt> attempts = new ArrayList<>();
     private final List<TokenRequest> requests = new ArrayList<>();
@@ -84,8 +84,9 @@ final class Account {
         this.handlers =
                 new ExpirationHandlers(context.timers(), this::current, () -> !attempts.isEmpty(), renewal::endPause);
         this.userSwitch = new UserSwitch(context, kept, server.toString(), this::enter);
-        TokenExchange.Attempts exchanges = (former, done) -> new LoginAttempt(context, server, former, isObeyed, done);
-        this.exchange = new TokenExchange(context, exchanges, this::onExchanged);
+        LoginTokenExchange.Attempts exchanges =
+                (former, done) -> new LoginAttempt(context, server, former, isObeyed, done);
+        this.exchange = new LoginTokenExchange(context, exchanges, this::onExchanged);
         this.refresh = new CredentialRefresh(context, exchanges, this::current, this::onRefreshed);
     }
 
@@ -419,7 +420,7 @@ final class Account {
             LATE,
             /** The account's secret is being read or used. */
             LOGGING_IN,
-            /** The dial waits for the {@link TokenExchange}. */
+            /** The dial waits for the {@link LoginTokenExchange}. */
             EXCHANGING
         }
 

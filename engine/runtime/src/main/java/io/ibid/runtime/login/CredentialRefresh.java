@@ -19,7 +19,7 @@ final class CredentialRefresh {
     private static final long QUIET_MS = 10_000;
 
     private final LoginContext context;
-    private final TokenExchange.Attempts attempts;
+    private final LoginTokenExchange.Attempts attempts;
     private final Supplier<@Nullable ServerLogin> current;
     private final Consumer<LoginOutcome> done;
     private final Backoff afterSuccess = new Backoff(FIRST_DELAY_MS, MAX_DELAY_MS);
@@ -42,7 +42,7 @@ final class CredentialRefresh {
      */
     CredentialRefresh(
             LoginContext context,
-            TokenExchange.Attempts attempts,
+            LoginTokenExchange.Attempts attempts,
             Supplier<@Nullable ServerLogin> current,
             Consumer<LoginOutcome> done) {
         this.context = context;

@@ -12,7 +12,7 @@ import io.ibid.cluster.replica.ReplicaStatus.State;
 import io.ibid.core.replication.DivergenceException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.server.forward.Cluster.History;
 import io.ibid.server.http.Failure;
 import java.time.Duration;
@@ -135,7 +135,7 @@ final class Recovery {
             try (LogImport log = new LogImport(connection.openLog(options, topic))) {
                 log.write(state);
                 log.write(lostBlobs);
-                log.write(Checkpoint.disown(state));
+                log.write(StoreCheckpoint.disown(state));
                 log.finish();
             }
         } catch (RuntimeException e) {

@@ -5,7 +5,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.check.BatchedWrites;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -93,7 +93,7 @@ final class ClusterCheckpoints {
         try {
             DataOutputStream out = new DataOutputStream(
                     new BufferedOutputStream(new DeflaterOutputStream(file, deflater, BUFFER_BYTES), BUFFER_BYTES));
-            Checkpoint.forEachRawEntry(snapshot, (key, value) -> {
+            StoreCheckpoint.forEachRawEntry(snapshot, (key, value) -> {
                 out.writeInt(key.length);
                 out.write(key);
                 out.writeInt(value.length);

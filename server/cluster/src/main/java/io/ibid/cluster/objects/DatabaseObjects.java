@@ -8,7 +8,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.runtime.backup.BackupSource;
@@ -175,7 +175,7 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
      */
     private boolean downloadFiles(Replica started, Snapshot state) {
         List<AttachmentId> absent = new ArrayList<>();
-        new Checkpoint(state, state).forEachFile((id, length) -> {
+        new StoreCheckpoint(state, state).forEachFile((id, length) -> {
             if (files.blobs().length(id.toString()) < 0) {
                 absent.add(id);
             }

@@ -7,7 +7,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.Damage;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.Residence;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -91,7 +91,7 @@ final class JoiningFolder {
     }
 
     private void ship(Snapshot snapshot) {
-        Checkpoint contents = new Checkpoint(snapshot, snapshot);
+        StoreCheckpoint contents = new StoreCheckpoint(snapshot, snapshot);
 
         LOG.info("Copying the database {} from {} into the cluster", id(), path);
         String topic = cluster.createTopic(id());
@@ -103,7 +103,7 @@ final class JoiningFolder {
         }
     }
 
-    private void uploadAttachments(Checkpoint contents, String topic) {
+    private void uploadAttachments(StoreCheckpoint contents, String topic) {
         SharedAttachments attachments = new SharedAttachments(objects.store(), topic);
         Blobs local = FileBlobs.of(options);
         try {

@@ -9,7 +9,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.record.AttachmentId;
 import java.io.IOException;
@@ -133,7 +133,7 @@ final class SharedAttachments {
      */
     Batch inherit(Snapshot state, Blobs local, SharedAttachments old) {
         Batch lost = new Batch();
-        new Checkpoint(state, state).forEachFile((id, length) -> {
+        new StoreCheckpoint(state, state).forEachFile((id, length) -> {
             String content = id.toString();
             if (!isIntact(() -> upload(local, content, IMPORT_TERM))
                     && !isIntact(() -> {

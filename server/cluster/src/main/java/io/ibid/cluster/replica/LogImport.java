@@ -10,7 +10,7 @@ import io.ibid.core.replication.TermHistory;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.peer.runtime.thread.SecureRandomness;
@@ -61,7 +61,7 @@ public final class LogImport implements AutoCloseable {
     /** Appends a whole store, as {@link #write(Batch)} does. */
     public void write(Snapshot store) {
         Batch[] batch = {new Batch()};
-        Checkpoint.forEachRawEntry(store, (key, value) -> {
+        StoreCheckpoint.forEachRawEntry(store, (key, value) -> {
             if (DiskThreshold.SALVAGE_BATCH_BYTES.isReachedBy(batch[0].weight())) {
                 write(batch[0]);
                 batch[0] = new Batch();

@@ -12,7 +12,7 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.threshold.Tuning;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,7 +71,7 @@ class ClusterCheckpointsTest {
     private static List<String> entries(Storage storage) {
         List<String> entries = new ArrayList<>();
         try (Snapshot snapshot = storage.snapshot()) {
-            Checkpoint.forEachRawEntry(
+            StoreCheckpoint.forEachRawEntry(
                     snapshot,
                     (key, value) -> entries.add(
                             HexFormat.of().formatHex(key) + "=" + HexFormat.of().formatHex(value)));

@@ -5,7 +5,7 @@ import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.ServerResponse;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.server.admission.Lease;
@@ -181,7 +181,7 @@ public final class BackupHandler {
 
         static void withholdFrom(BackupSource source, SinkTypes sinks) {
             source.keepOnlyOwnKeys(); // not the operator key's hash, nor a regional server's login at its upstream
-            Checkpoint store = source.checkpoint();
+            StoreCheckpoint store = source.checkpoint();
             store.replaceLocalState(DatabaseConfiguration.NAMESPACE, Map.of());
             DeviceCredentials.withholdDevelopmentToken(store);
             store.replaceFeeds(feed -> feed.withSink(sinks.withoutOperatorSecrets(feed.sink())));

@@ -22,12 +22,12 @@ import io.ibid.core.membership.SetsUnavailableException;
 import io.ibid.core.platform.Hex;
 import io.ibid.core.removal.LoginOnDevice;
 import io.ibid.core.revocation.Revocations;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.login.Logins;
-import io.ibid.server.auth.DeviceTokens.Token;
+import io.ibid.server.auth.DeviceTokens.LoginToken;
 import io.ibid.server.auth.KnownLogin.Origin;
 import io.ibid.server.backup.RestoreHold;
 import io.ibid.server.http.Failure;
@@ -164,7 +164,7 @@ public final class DeviceCredentials {
      * Keeps the fingerprint out of a backup, whose reader could test guesses of the development token against it. The
      * restored server then revokes the development logins, as after a change of that token.
      */
-    public static void withholdDevelopmentToken(Checkpoint backup) {
+    public static void withholdDevelopmentToken(StoreCheckpoint backup) {
         Value fingerprint = backup.localState(NAMESPACE).get(DEVELOPMENT_ENTRY);
         if (fingerprint != null && !fingerprint.equals(Value.of(DevelopmentLogins.ANY_TOKEN))) {
             SortedMap<String, Value> entries = backup.localState(NAMESPACE);
@@ -237,7 +237,8 @@ public final class DeviceCredentials {
                 device,
                 identity.grant(identity.authenticatedAtMs(issuedAtMs), expiresAtMs)
                         .withProvider(grant.provider()));
-        Token unsigned = new Token(device.toString(), grant, isDevelopment ? used.developmentFingerprint() : null);
+        LoginToken unsigned =
+                new LoginToken(device.toString(), grant, isDevelopment ? used.developmentFingerprint() : null);
         int generation = rotation == null ? 0 : rotation.authorities().generation();
         Value.Struct response = issue(unsigned, identity.template(), generation, wanted)
                 .put("expirationSeconds", Value.of(identity.lifetime().toSeconds()))
@@ -311,7 +312,7 @@ public final class DeviceCredentials {
      * @param device has proved that it holds its key
      */
     Value.Struct exchange(PeerKey device, String text, Wanted wanted) throws LoginException {
-        Token token;
+        LoginToken token;
         try {
             token = requireValid(tokens.verifyCached(text), device);
         } catch (IbidException invalid) {
@@ -331,13 +332,14 @@ public final class DeviceCredentials {
 
     /** Fills in the sets, if there are any, and begins a response with the signed credentials. */
     private Value.Struct.Builder issue(
-            Token login, @Nullable PermissionsTemplate template, int generation, Wanted wanted) throws LoginException {
+            LoginToken login, @Nullable PermissionsTemplate template, int generation, Wanted wanted)
+            throws LoginException {
         try {
             hold.requireLoginReleased(template != null);
             long evaluatedAtMs = clock.millis();
             FilledSets sets = template == null ? null : memberships.issue(template, login.grant());
             Grant grant = sets == null ? login.grant() : login.grant().withPermissions(sets.permissions());
-            Token token = template == null
+            LoginToken token = template == null
                     ? login
                     : login.withSets(SetsClaim.of(template, grant.permissions(), wanted.followsSets()));
             Value.Struct.Builder response = Value.Struct.builder()
@@ -421,7 +423,7 @@ public final class DeviceCredentials {
          * @param token null if this database did not sign the text
          * @param present returns the result of {@link Memberships#admit}, or throws why the sets are unknown
          */
-        private record Signed(String text, @Nullable Token token, Supplier<Permissions> present) {}
+        private record Signed(String text, @Nullable LoginToken token, Supplier<Permissions> present) {}
 
         TokenVerifier(@Nullable String developmentRejection) {
             this.developmentRejection = developmentRejection;
@@ -430,16 +432,16 @@ public final class DeviceCredentials {
         @Override
         public void prepare(byte[] credential) {
             String text = new String(credential, StandardCharsets.US_ASCII);
-            Token token = verifySignature(text);
+            LoginToken token = verifySignature(text);
             prepared.set(new Signed(text, token, evaluate(token)));
         }
 
         /** A token with sets is cached, since the session asks for them next. */
-        private @Nullable Token verifySignature(String text) {
+        private @Nullable LoginToken verifySignature(String text) {
             return DeviceTokens.hasSets(text) ? tokens.verifyCached(text) : tokens.verify(text);
         }
 
-        private Supplier<Permissions> evaluate(@Nullable Token token) {
+        private Supplier<Permissions> evaluate(@Nullable LoginToken token) {
             SetsClaim sets = token == null ? null : token.sets();
             try {
                 Permissions present = token == null || sets == null || whyEnded(token) != null
@@ -461,11 +463,11 @@ public final class DeviceCredentials {
                 // A RENEW must keep the session's permissions, and the session evaluates the new sets itself.
                 signed = new Signed(text, verifySignature(text), () -> admitted);
             }
-            Token shown = signed.token();
+            LoginToken shown = signed.token();
             if (shown != null && shown.development() != null && developmentRejection != null) {
                 throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, developmentRejection);
             }
-            Token token = requireValid(shown, device);
+            LoginToken token = requireValid(shown, device);
             SetsClaim sets = token.sets();
             hold.requireLoginReleased(sets != null);
             admitted = sets == null
@@ -483,7 +485,7 @@ public final class DeviceCredentials {
      * @param token null if its signature is wrong
      * @throws IbidException with the reason that is sent to the device
      */
-    private Token requireValid(@Nullable Token token, PeerKey device) {
+    private LoginToken requireValid(@Nullable LoginToken token, PeerKey device) {
         if (token == null || !token.peerKey().equals(device.toString())) {
             throw new IbidException(
                     ErrorCode.AUTHENTICATION_FAILED,
@@ -529,7 +531,7 @@ public final class DeviceCredentials {
         if (!DeviceTokens.hasSets(text)) {
             return null;
         }
-        Token token = requireValid(tokens.verifyCached(text), device);
+        LoginToken token = requireValid(tokens.verifyCached(text), device);
         Membership membership = memberships.of(Objects.requireNonNull(token.template()), grant);
         known.setSessionSets(token, membership);
         return membership;
@@ -540,7 +542,7 @@ public final class DeviceCredentials {
      * administrator.
      */
     public @Nullable Principal principal(String credential) {
-        Token token = rotation == null ? null : tokens.verifyCached(credential);
+        LoginToken token = rotation == null ? null : tokens.verifyCached(credential);
         if (token == null) {
             return null;
         }
@@ -570,7 +572,7 @@ public final class DeviceCredentials {
      * Returns a test of whether the token is still valid. A running statement calls it every few rows, so it evaluates
      * the revocations again only after they have changed.
      */
-    private BooleanSupplier validity(Token token) {
+    private BooleanSupplier validity(LoginToken token) {
         AtomicLong validAtVersion = new AtomicLong(-1);
         return () -> {
             long version = database.revocations().version();
@@ -584,7 +586,7 @@ public final class DeviceCredentials {
         };
     }
 
-    private @Nullable ConnectionFailure whyEnded(Token token) {
+    private @Nullable ConnectionFailure whyEnded(LoginToken token) {
         ConnectionFailure outdated = whyOutdated(token);
         return outdated == null && isRevoked(token)
                 ? new ConnectionFailure(Kind.LOGIN_REVOKED, "the login was revoked")
@@ -592,7 +594,7 @@ public final class DeviceCredentials {
     }
 
     @Nullable
-    ConnectionFailure whyOutdated(Token token) {
+    ConnectionFailure whyOutdated(LoginToken token) {
         if (!tokens.trusts(token.generation())) {
             return new ConnectionFailure(Kind.LOGIN_EXPIRED, "the key that signed the login was retired; log in again");
         }
@@ -607,7 +609,7 @@ public final class DeviceCredentials {
         return null;
     }
 
-    private boolean isRevoked(Token token) {
+    private boolean isRevoked(LoginToken token) {
         return database.revocations().find(PeerKey.parse(token.peerKey()), token.grant()) != null;
     }
 

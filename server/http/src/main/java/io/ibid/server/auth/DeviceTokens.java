@@ -71,14 +71,14 @@ final class DeviceTokens {
      * @param generation the generation of the key that signs the token
      * @param isOfOverlap whether the token came with a certificate of the previous generation's CA
      */
-    record Token(
+    record LoginToken(
             String peerKey,
             Grant grant,
             @Nullable String development,
             @Nullable SetsClaim sets,
             int generation,
             boolean isOfOverlap) {
-        Token(String peerKey, Grant grant, @Nullable String development) {
+        LoginToken(String peerKey, Grant grant, @Nullable String development) {
             this(peerKey, grant, development, null, 0, false);
         }
 
@@ -88,12 +88,12 @@ final class DeviceTokens {
             return sets == null ? null : sets.template();
         }
 
-        Token withSets(SetsClaim claim) {
-            return new Token(peerKey, grant.withoutPermissions(), development, claim, generation, isOfOverlap);
+        LoginToken withSets(SetsClaim claim) {
+            return new LoginToken(peerKey, grant.withoutPermissions(), development, claim, generation, isOfOverlap);
         }
 
-        Token signedBy(int generation, boolean isOfOverlap) {
-            return new Token(peerKey, grant, development, sets, generation, isOfOverlap);
+        LoginToken signedBy(int generation, boolean isOfOverlap) {
+            return new LoginToken(peerKey, grant, development, sets, generation, isOfOverlap);
         }
     }
 
@@ -119,7 +119,7 @@ final class DeviceTokens {
         }
     }
 
-    private record Verified(Token token, int bytes) {}
+    private record Verified(LoginToken token, int bytes) {}
 
     /**
      * Creates the signer of a database.
@@ -147,7 +147,7 @@ final class DeviceTokens {
     }
 
     /** Signs a token. The grant is compressed, so that a token with many rules still fits into an HTTP header. */
-    String sign(Token token) {
+    String sign(LoginToken token) {
         Grant grant = token.grant();
         SetsClaim sets = token.sets();
         Key key = keys.get(token.generation());
@@ -202,7 +202,7 @@ final class DeviceTokens {
 
     /** Returns the token's claims, or null unless a trusted key of this database has signed it. */
     @Nullable
-    Token verify(String text) {
+    LoginToken verify(String text) {
         try {
             SignedJWT jwt = Jwts.parse(text);
             Integer generation = signerOf(jwt);
@@ -216,9 +216,9 @@ final class DeviceTokens {
                 return null;
             }
             String grant = claims.getStringClaim(GRANT);
-            Token token = grant == null
+            LoginToken token = grant == null
                     ? ofFirstRelease(claims)
-                    : new Token(
+                    : new LoginToken(
                             claims.getSubject(), Grant.decode(decompress(grant)), claims.getStringClaim(DEVELOPMENT));
             if (sets != null) {
                 token = token.withSets(SetsClaim.decode(decompress(sets)));
@@ -243,7 +243,7 @@ final class DeviceTokens {
     /**
      * Reads a token of release 0.1, which had only development logins, and did not record whether they needed a token.
      */
-    private static Token ofFirstRelease(JWTClaimsSet claims) {
+    private static LoginToken ofFirstRelease(JWTClaimsSet claims) {
         Grant grant = new Grant(
                 DevelopmentLogins.USER_ID,
                 Permissions.ALL,
@@ -251,7 +251,7 @@ final class DeviceTokens {
                 false,
                 claims.getIssueTime().toInstant().toEpochMilli(),
                 claims.getExpirationTime().toInstant().toEpochMilli());
-        return new Token(claims.getSubject(), grant, DevelopmentLogins.ANY_TOKEN);
+        return new LoginToken(claims.getSubject(), grant, DevelopmentLogins.ANY_TOKEN);
     }
 
     /**
@@ -259,14 +259,14 @@ final class DeviceTokens {
      * more than most statements.
      */
     @Nullable
-    Token verifyCached(String text) {
+    LoginToken verifyCached(String text) {
         synchronized (verified) {
             Verified known = verified.get(text);
             if (known != null) {
                 return known.token();
             }
         }
-        Token token = verify(text);
+        LoginToken token = verify(text);
         if (token != null) {
             SetsClaim sets = token.sets();
             int setsBytes = sets == null ? 0 : sets.encode().length;

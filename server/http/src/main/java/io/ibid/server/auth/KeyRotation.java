@@ -9,7 +9,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.transport.tls.Authorities;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.PeerCredential;
-import io.ibid.server.auth.DeviceTokens.Token;
+import io.ibid.server.auth.DeviceTokens.LoginToken;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Rejection;
 import java.time.Instant;
@@ -127,7 +127,7 @@ public final class KeyRotation {
      * @param generation the generation that signs. An exchanged token keeps its own
      * @throws IbidException see {@link CertificateAuthority#issue(PeerKey, Grant)}
      */
-    void issue(PeerKey device, Token token, Grant certified, int generation, Value.Struct.Builder response) {
+    void issue(PeerKey device, LoginToken token, Grant certified, int generation, Value.Struct.Builder response) {
         Authorities issuer = authorities;
         if (generation < issuer.oldestGeneration() || (token.sets() == null && generation != issuer.generation())) {
             throw new IbidException(ErrorCode.AUTHENTICATION_FAILED, "the server's keys have just changed");

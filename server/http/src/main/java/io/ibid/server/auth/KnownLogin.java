@@ -10,7 +10,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
-import io.ibid.server.auth.DeviceTokens.Token;
+import io.ibid.server.auth.DeviceTokens.LoginToken;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ref.WeakReference;
@@ -34,7 +34,7 @@ final class KnownLogin {
     private final Origin origin;
     private final PeerKey device;
     /** It has neither permissions nor sets. */
-    private final Token token;
+    private final LoginToken token;
 
     private final boolean hasSets;
     /** The deflated CBOR of the template if the login has sets, and otherwise of the permissions. */
@@ -47,10 +47,10 @@ final class KnownLogin {
     volatile long rank;
 
     /** @param template null if the login has no sets */
-    KnownLogin(Origin origin, Token full, @Nullable PermissionsTemplate template) {
+    KnownLogin(Origin origin, LoginToken full, @Nullable PermissionsTemplate template) {
         this.origin = origin;
         this.device = PeerKey.parse(full.peerKey());
-        this.token = new Token(full.peerKey(), full.grant().withoutPermissions(), full.development())
+        this.token = new LoginToken(full.peerKey(), full.grant().withoutPermissions(), full.development())
                 .signedBy(full.generation(), full.isOfOverlap());
         this.hasSets = template != null;
         this.rank = origin == Origin.ATTEMPT ? SUSPECT : 0;
@@ -72,7 +72,7 @@ final class KnownLogin {
         return device;
     }
 
-    Token token() {
+    LoginToken token() {
         return token;
     }
 

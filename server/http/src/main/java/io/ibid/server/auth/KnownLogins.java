@@ -10,7 +10,7 @@ import io.ibid.core.membership.Membership;
 import io.ibid.core.membership.PermissionsTemplate;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.sync.KnownDevice;
-import io.ibid.server.auth.DeviceTokens.Token;
+import io.ibid.server.auth.DeviceTokens.LoginToken;
 import io.ibid.server.auth.KnownLogin.Origin;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class KnownLogins {
     /** A failed attempt stands beside the device's earlier login, which is still in use. */
     private record Key(String peerKey, String userId, String provider, Origin origin) {
-        Key(Token token, Origin origin) {
+        Key(LoginToken token, Origin origin) {
             this(token.peerKey(), token.grant().userId(), token.grant().provider(), origin);
         }
     }
@@ -45,7 +45,7 @@ final class KnownLogins {
     }
 
     /** Remembers a token with a valid signature, unless its login or a later one is known. Each request calls this. */
-    void addShown(Token token) {
+    void addShown(LoginToken token) {
         Key key = new Key(token, Origin.TOKEN);
         synchronized (recent) {
             KnownLogin known = recent.get(key);
@@ -60,7 +60,7 @@ final class KnownLogins {
      *
      * @param template null if it has no sets
      */
-    void addNew(Origin origin, Token token, @Nullable PermissionsTemplate template) {
+    void addNew(Origin origin, LoginToken token, @Nullable PermissionsTemplate template) {
         KnownLogin login = new KnownLogin(origin, token, template);
         synchronized (recent) {
             remove(new Key(token, Origin.ATTEMPT));
@@ -83,7 +83,7 @@ final class KnownLogins {
     }
 
     /** Lets the diagnosis use the sets that the token's session keeps evaluated. */
-    void setSessionSets(Token token, Membership membership) {
+    void setSessionSets(LoginToken token, Membership membership) {
         synchronized (recent) {
             KnownLogin known = recent.get(new Key(token, Origin.TOKEN));
             if (known != null && known.grant().issuedAtMs() == token.grant().issuedAtMs()) {
@@ -106,7 +106,7 @@ final class KnownLogins {
         Set<PeerKey> listed = logins.stream().map(KnownLogin::device).collect(Collectors.toSet());
         database.engine().database().sync().status().lastLogins().forEach((device, grant) -> {
             if (grant.userId().equals(userId) && !listed.contains(device)) {
-                logins.add(new KnownLogin(Origin.SESSION, new Token(device.toString(), grant, null), null));
+                logins.add(new KnownLogin(Origin.SESSION, new LoginToken(device.toString(), grant, null), null));
             }
         });
         return logins;

@@ -13,7 +13,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.runtime.diagnosis.Cause;
 import io.ibid.runtime.diagnosis.Finding;
-import io.ibid.server.auth.DeviceTokens.Token;
+import io.ibid.server.auth.DeviceTokens.LoginToken;
 import io.ibid.server.backup.RestoreHold;
 import java.time.Duration;
 import java.util.Comparator;
@@ -43,7 +43,7 @@ final class PermissionsDiagnosis {
     private final KnownLogins known;
     private final Memberships memberships;
     private final RestoreHold hold;
-    private final Predicate<Token> isValid;
+    private final Predicate<LoginToken> isValid;
 
     /** Guards {@link #runs}, and keeps the ranks of the logins from changing while a run sorts them. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -55,7 +55,7 @@ final class PermissionsDiagnosis {
             KnownLogins known,
             Memberships memberships,
             RestoreHold hold,
-            Predicate<Token> isValid) {
+            Predicate<LoginToken> isValid) {
         this.database = database;
         this.known = known;
         this.memberships = memberships;

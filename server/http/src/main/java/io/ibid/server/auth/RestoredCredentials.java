@@ -3,7 +3,7 @@ package io.ibid.server.auth;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.revocation.Revocations;
 import io.ibid.core.settings.Catalogue;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.statement.StoredSettings;
 import io.ibid.peer.transport.tls.Authorities;
@@ -28,14 +28,17 @@ import java.util.SortedMap;
  */
 public record RestoredCredentials(boolean voids, boolean holds, Instant now) implements Restore.Amendment {
     private static final String REVOCATION_CHECK = Catalogue.PEER_CERTIFICATE_REVOCATION_CHECK_ENABLED.name();
+    private static final String LOST_KEY_REMEDY =
+            ". If you have no copy of it, delete ditto_auth/http_api_key in the database's folder to get a new one";
 
     @Override
-    public List<String> apply(String databaseId, Path folder, DataCipher cipher, Checkpoint store) throws IOException {
+    public List<String> apply(String databaseId, Path folder, DataCipher cipher, StoreCheckpoint store)
+            throws IOException {
         String verb = voids ? "voided " : "restored ";
         List<String> notes = new ArrayList<>();
         ApiKeyFile operatorKey = new ApiKeyFile(folder, cipher);
         if (operatorKey.exists()) {
-            notes.add(verb + "the generated operator key");
+            notes.add(verb + "the generated operator key" + (voids ? "" : LOST_KEY_REMEDY));
             if (voids) {
                 operatorKey.delete();
             }
@@ -76,7 +79,7 @@ public record RestoredCredentials(boolean voids, boolean holds, Instant now) imp
      * Revokes every login up to now. A new CA would end the logins too, but the server would then reject the newer
      * signed versions that only read-only devices have.
      */
-    private void revokeLogins(String databaseId, Path folder, DataCipher cipher, Checkpoint store) {
+    private void revokeLogins(String databaseId, Path folder, DataCipher cipher, StoreCheckpoint store) {
         CertificateAuthority signer = Authorities.load(
                         store.localState(Authorities.NAMESPACE).get(Authorities.ENTRY), folder, databaseId, cipher)
                 .oldest();
@@ -92,7 +95,7 @@ public record RestoredCredentials(boolean voids, boolean holds, Instant now) imp
     }
 
     /** Turns the revocation check back on, and returns whether an administrator had turned it off. */
-    private static boolean resetRevocationCheck(Checkpoint store) {
+    private static boolean resetRevocationCheck(StoreCheckpoint store) {
         SortedMap<String, Value> settings = store.localState(StoredSettings.NAMESPACE);
         if (!settings.remove(REVOCATION_CHECK, Value.of(false))) {
             return false;

@@ -6,7 +6,7 @@ import io.ibid.core.attachment.store.BlobDigest;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.encryption.JcaProvider;
 import io.ibid.peer.encryption.SealedStream;
@@ -157,7 +157,7 @@ public final class BackupWriter {
     private long writeStore(BackupSource source) throws IOException {
         long[] entries = {0};
         writeEntry(BackupFormat.storeEntry(source.databaseId()), Deflater.BEST_SPEED, data -> {
-            Checkpoint.EntryVisitor<IOException> writer = (key, value) -> {
+            StoreCheckpoint.EntryVisitor<IOException> writer = (key, value) -> {
                 data.writeInt(key.length);
                 data.write(key);
                 data.writeInt(value.length);

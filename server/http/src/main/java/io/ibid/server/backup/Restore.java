@@ -5,7 +5,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.check.BatchedWrites;
 import io.ibid.core.store.check.Finding;
 import io.ibid.core.store.image.Metadata;
@@ -58,7 +58,7 @@ public final class Restore {
          * @param store the restored store, whose replacements are written afterwards
          * @return sentences for the operator
          */
-        List<String> apply(String databaseId, Path folder, DataCipher cipher, Checkpoint store) throws IOException;
+        List<String> apply(String databaseId, Path folder, DataCipher cipher, StoreCheckpoint store) throws IOException;
 
         /**
          * Returns the amendment's name. An interrupted restore is completed only by a restore whose amendment has the
@@ -158,7 +158,7 @@ public final class Restore {
                 continuation.apply(directory.durable(), directory.blobs());
             }
             BatchedWrites mark = new BatchedWrites(directory.durable());
-            Checkpoint.markRestored(mark.batch());
+            StoreCheckpoint.markRestored(mark.batch());
             mark.flush();
         } catch (ZipException | EOFException | IllegalArgumentException e) {
             throw BackupFile.damaged("the database " + database.id() + " cannot be decoded: " + e);
@@ -215,7 +215,7 @@ public final class Restore {
         try (DatabaseDirectory directory = new DatabaseDirectory(
                         recorded(DatabaseOptions.peer(folder, databaseId).encryptedWith(backup.key())));
                 Snapshot snapshot = directory.durable().snapshot()) {
-            Checkpoint store = new Checkpoint(snapshot, snapshot);
+            StoreCheckpoint store = new StoreCheckpoint(snapshot, snapshot);
             amendment
                     .apply(databaseId, folder, directory.cipher(), store)
                     .forEach(note -> notes.add(databaseId + ": " + note));

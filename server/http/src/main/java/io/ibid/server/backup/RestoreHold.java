@@ -3,8 +3,8 @@ package io.ibid.server.backup;
 import io.ibid.core.env.LoginHeldException;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.store.Checkpoint;
 import io.ibid.core.store.LocalState;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.image.CopyHold;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -57,7 +57,7 @@ public final class RestoreHold {
     }
 
     /** Holds every login, and the API keys with these hashes. */
-    public static void holdAccess(Checkpoint restored, Instant now, List<String> keyHashes) {
+    public static void holdAccess(StoreCheckpoint restored, Instant now, List<String> keyHashes) {
         SortedMap<String, Value> entries = restored.localState(ACCESS);
         entries.put(SINCE, Value.of(now.toString()));
         entries.put(
@@ -66,7 +66,7 @@ public final class RestoreHold {
     }
 
     /** @param hasFeeds without feeds or connectors, the hold applies only if the server starts with an upstream */
-    public static void holdDestinations(Checkpoint restored, Instant now, boolean hasFeeds) {
+    public static void holdDestinations(StoreCheckpoint restored, Instant now, boolean hasFeeds) {
         SortedMap<String, Value> entries = restored.localState(DESTINATIONS);
         entries.put(CopyHold.UPSTREAM_SINCE_MS, Value.of(now.toEpochMilli()));
         if (hasFeeds) {

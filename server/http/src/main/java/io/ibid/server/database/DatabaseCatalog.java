@@ -4,8 +4,8 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
-import io.ibid.core.store.Checkpoint;
 import io.ibid.core.store.LocalState;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -88,7 +88,7 @@ public final class DatabaseCatalog {
                         .toList());
     }
 
-    private static void list(Checkpoint main, Collection<String> ids) {
+    private static void list(StoreCheckpoint main, Collection<String> ids) {
         Map<String, Value> listed = new TreeMap<>();
         ids.forEach(id -> listed.put(id, CREATED));
         main.replaceLocalState(LISTED, listed);
@@ -99,7 +99,7 @@ public final class DatabaseCatalog {
     public static Batch replacing(Snapshot main, Set<String> ids, Map<String, Integer> drops) {
         Batch batch = new Batch();
         if (!listedIn(main).equals(ids) || !dropsIn(main).equals(drops)) {
-            Checkpoint store = new Checkpoint(main, main);
+            StoreCheckpoint store = new StoreCheckpoint(main, main);
             list(store, ids);
             keepDrops(store, drops);
             store.writeReplacements(batch);
@@ -112,7 +112,7 @@ public final class DatabaseCatalog {
         keepDrops(main.checkpoint(), drops);
     }
 
-    private static void keepDrops(Checkpoint main, Map<String, Integer> drops) {
+    private static void keepDrops(StoreCheckpoint main, Map<String, Integer> drops) {
         Map<String, Value> counts = new TreeMap<>();
         drops.forEach((id, count) -> counts.put(id, Value.of(count.longValue())));
         main.replaceLocalState(DROPS, counts);

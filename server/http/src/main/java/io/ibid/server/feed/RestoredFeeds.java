@@ -1,6 +1,6 @@
 package io.ibid.server.feed;
 
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.image.FeedDefinition;
 import io.ibid.server.backup.RestoreHold;
 import java.time.Instant;
@@ -11,7 +11,7 @@ public final class RestoredFeeds {
     private RestoredFeeds() {}
 
     /** Begins the hold, and returns a note for each feed and connector. */
-    public static List<String> hold(String databaseId, Checkpoint store, Instant now) {
+    public static List<String> hold(String databaseId, StoreCheckpoint store, Instant now) {
         List<String> notes =
                 store.feeds().stream().map(feed -> note(databaseId, feed)).toList();
         RestoreHold.holdDestinations(store, now, /* hasFeeds= */ !notes.isEmpty());

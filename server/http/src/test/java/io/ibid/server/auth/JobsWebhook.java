@@ -80,7 +80,7 @@ public final class JobsWebhook implements AutoCloseable {
     /** Returns a token whose sets have begun to fail since its login, as they do when the store cannot be read. */
     static String failingToken(RealServer server, String genuine) {
         DeviceTokens tokens = new DeviceTokens("demo", server.database.deviceKeys());
-        DeviceTokens.Token token = tokens.verify(genuine);
+        DeviceTokens.LoginToken token = tokens.verify(genuine);
         Grant grant = new Grant(
                 "(secret",
                 Permissions.NONE,
@@ -89,7 +89,7 @@ public final class JobsWebhook implements AutoCloseable {
                 token.grant().issuedAtMs(),
                 token.grant().expiresAtMs());
         PermissionsTemplate template = PermissionsTemplate.parseWithoutClaims((Value.Struct) Json.parse(FRAGILE));
-        return tokens.sign(new DeviceTokens.Token(token.peerKey(), grant, null)
+        return tokens.sign(new DeviceTokens.LoginToken(token.peerKey(), grant, null)
                 .withSets(SetsClaim.of(template, Permissions.NONE, /* isFollowed= */ true)));
     }
 

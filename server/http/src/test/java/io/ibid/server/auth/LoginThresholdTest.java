@@ -105,7 +105,8 @@ final class LoginThresholdTest {
                 OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(data.resolve("logins"), "demo"))) {
             KnownLogins known = new KnownLogins(database);
             for (int i = 0; i < 3; i++) {
-                known.addShown(new DeviceTokens.Token(new TestDevice().peerKey.toString(), Grant.UNRESTRICTED, null));
+                known.addShown(
+                        new DeviceTokens.LoginToken(new TestDevice().peerKey.toString(), Grant.UNRESTRICTED, null));
             }
             assertThat(known.effectOf(revocationWithReason("")).matchedDevices())
                     .isEqualTo(2);
@@ -113,7 +114,8 @@ final class LoginThresholdTest {
             try (Tuning.Scope small = production
                     .with(TransportThreshold.RECENT_LOGINS_BYTES, bytes)
                     .install()) {
-                known.addShown(new DeviceTokens.Token(new TestDevice().peerKey.toString(), Grant.UNRESTRICTED, null));
+                known.addShown(
+                        new DeviceTokens.LoginToken(new TestDevice().peerKey.toString(), Grant.UNRESTRICTED, null));
                 assertThat(known.newestFirst()).hasSize(1);
             }
         }
@@ -200,7 +202,7 @@ final class LoginThresholdTest {
                 challenges.redeem(challenge, device.sign(challenge), device.peerKey, 0);
                 assertThatThrownBy(() -> challenges.redeem(challenge, device.sign(challenge), device.peerKey, 0))
                         .hasMessageContaining("already used");
-                DeviceTokens.Token token = new DeviceTokens.Token("device " + i, Grant.UNRESTRICTED, null);
+                DeviceTokens.LoginToken token = new DeviceTokens.LoginToken("device " + i, Grant.UNRESTRICTED, null);
                 assertThat(tokens.verifyCached(tokens.sign(token))).isEqualTo(token);
             }
         }

@@ -224,7 +224,7 @@ public record RowChange(Table table, ConnectorEvent event) {
         }
         Long sum = null;
         for (FieldWrite write : event.writes()) {
-            FieldWrite.Share share = write.share();
+            FieldWrite.CounterShare share = write.share();
             if (write.path().equals(Path.of(field(column)))) {
                 if (!column.isCounter()
                         || share == null

@@ -177,7 +177,8 @@ final class LostRejections {
                         Stream.ofNullable(table)
                                 .flatMap(present -> present.columns().stream())
                                 .map(Column::name))
-                .forEach(field -> writes.add(new FieldWrite(Path.of(field), retry, new FieldWrite.Share(0, 0, 0, 0))));
+                .forEach(field ->
+                        writes.add(new FieldWrite(Path.of(field), retry, new FieldWrite.CounterShare(0, 0, 0, 0))));
         PushLedger.Entries entries = session.ledger().lookUp(sql, Map.of(rejected.key(), writes));
         return writes.stream().anyMatch(write -> {
             PushLedger.Entry entry = entries.of(rejected.key(), write);

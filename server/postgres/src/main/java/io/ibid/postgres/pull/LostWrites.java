@@ -84,7 +84,7 @@ final class LostWrites {
 
     /** Whether the event of a pending write includes what its actor has written at a time. */
     private static boolean brings(FieldWrite pending, long hlc) {
-        FieldWrite.Share share = pending.share();
+        FieldWrite.CounterShare share = pending.share();
         return share == null
                 ? hlc == pending.dot().hlc()
                 : share.knownHlc() < hlc && hlc <= pending.dot().hlc();
@@ -93,7 +93,7 @@ final class LostWrites {
     /** Adds up the gaps that the ledger and the pending writes leave in a share, without the rejected increments. */
     private static @Nullable FieldWrite lostPartOf(
             FieldWrite write, List<FieldWrite> pending, PushLedger.@Nullable Entry entry, List<FieldWrite> notes) {
-        FieldWrite.Share whole = shareOf(write);
+        FieldWrite.CounterShare whole = shareOf(write);
         long pushedHlc = entry == null ? 0 : entry.hlc();
         long sum = -ofSameShare(notes, write)
                 .filter(note -> note.dot().hlc() > pushedHlc)
@@ -103,19 +103,19 @@ final class LostWrites {
         FieldWrite end = new FieldWrite(
                 write.path(),
                 write.dot(),
-                new FieldWrite.Share(whole.epochHlc(), write.dot().hlc(), whole.after(), whole.after()));
+                new FieldWrite.CounterShare(whole.epochHlc(), write.dot().hlc(), whole.after(), whole.after()));
         long hlc = pushedHlc;
         long total = entry != null && entry.epochHlc() == whole.epochHlc() ? entry.total() : 0;
         FieldWrite lost = null;
         for (FieldWrite next :
                 Stream.concat(ofSameShare(pending, write), Stream.of(end)).toList()) {
-            FieldWrite.Share part = shareOf(next);
+            FieldWrite.CounterShare part = shareOf(next);
             if (part.knownHlc() > hlc && (part.before() != total || next.equals(end))) {
                 sum += part.before() - total;
                 lost = new FieldWrite(
                         write.path(),
                         new Dot(part.knownHlc(), write.dot().actor()),
-                        new FieldWrite.Share(whole.epochHlc(), pushedHlc, part.before() - sum, part.before()));
+                        new FieldWrite.CounterShare(whole.epochHlc(), pushedHlc, part.before() - sum, part.before()));
             }
             if (next.dot().hlc() > hlc) {
                 hlc = next.dot().hlc();
@@ -133,7 +133,7 @@ final class LostWrites {
                         && shareOf(write).epochHlc() == shareOf(share).epochHlc());
     }
 
-    private static FieldWrite.Share shareOf(FieldWrite write) {
+    private static FieldWrite.CounterShare shareOf(FieldWrite write) {
         return Objects.requireNonNull(write.share());
     }
 }

@@ -78,7 +78,7 @@ final class ReturnedCounterShares {
     /** Returns the part of a share that the evicted version had, or null. Only the ledger can divide a share that has grown since. */
     private static @Nullable FieldWrite evictedPart(
             FieldWrite write, VersionVector evicted, PushLedger.@Nullable Entry pushed) {
-        FieldWrite.Share share = write.share();
+        FieldWrite.CounterShare share = write.share();
         if (share == null || share.epochHlc() != 0) {
             return null;
         }
@@ -93,7 +93,7 @@ final class ReturnedCounterShares {
                 ? new FieldWrite(
                         write.path(),
                         new Dot(pushed.hlc(), actor),
-                        new FieldWrite.Share(0, share.knownHlc(), share.before(), pushed.total()))
+                        new FieldWrite.CounterShare(0, share.knownHlc(), share.before(), pushed.total()))
                 : null;
     }
 
@@ -101,7 +101,7 @@ final class ReturnedCounterShares {
         Value.Struct after = Objects.requireNonNull(event.after());
         Map<Path, Value> earlier = new HashMap<>();
         for (FieldWrite part : parts) {
-            FieldWrite.Share share = Objects.requireNonNull(part.share());
+            FieldWrite.CounterShare share = Objects.requireNonNull(part.share());
             Value sum = earlier.getOrDefault(part.path(), part.path().valueIn(after));
             earlier.put(part.path(), ColumnValues.minus(sum, share.after() - share.before()));
         }

@@ -236,7 +236,7 @@ record RowConflict(
     private Map<String, Long> increments() {
         Map<String, Long> sums = new HashMap<>();
         for (FieldWrite write : undelivered) {
-            FieldWrite.Share share = write.share();
+            FieldWrite.CounterShare share = write.share();
             if (share != null && isIncrement(write)) {
                 sums.merge(inRow(write.path()).key(0), share.after() - share.before(), Long::sum);
             }

@@ -83,7 +83,7 @@ final class DuplicateWrites {
     }
 
     private void add(FieldWrite write, PushLedger.@Nullable Entry pushed) {
-        FieldWrite.Share share = write.share();
+        FieldWrite.CounterShare share = write.share();
         if (pushed != null && pushed.hlc() >= write.dot().hlc()) {
             repeated.add(write.path());
         } else if (share == null) {

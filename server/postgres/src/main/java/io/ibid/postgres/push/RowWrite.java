@@ -315,7 +315,7 @@ final class RowWrite {
     }
 
     private static long incrementOf(FieldWrite write) {
-        FieldWrite.Share share = Objects.requireNonNull(write.share());
+        FieldWrite.CounterShare share = Objects.requireNonNull(write.share());
         return share.after() - share.before();
     }
 

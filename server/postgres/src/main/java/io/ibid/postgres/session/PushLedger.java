@@ -103,7 +103,7 @@ public final class PushLedger {
         public static final Entry EVERYTHING = new Entry(Long.MAX_VALUE, 0, 0);
 
         static Entry of(FieldWrite write) {
-            FieldWrite.Share share = write.share();
+            FieldWrite.CounterShare share = write.share();
             long hlc = write.dot().hlc();
             return share == null ? new Entry(hlc, 0, 0) : new Entry(hlc, share.epochHlc(), share.after());
         }

@@ -116,9 +116,10 @@ public final class WriteNotes {
         List<FieldWrite> notes = new ArrayList<>();
         long rest = rejected;
         for (FieldWrite write : writes) {
-            FieldWrite.Share share = Objects.requireNonNull(write.share());
+            FieldWrite.CounterShare share = Objects.requireNonNull(write.share());
             long amount = notes.size() == writes.size() - 1 ? rest : share.after() - share.before();
-            notes.add(new FieldWrite(counter, write.dot(), new FieldWrite.Share(share.epochHlc(), 0, 0, amount)));
+            notes.add(
+                    new FieldWrite(counter, write.dot(), new FieldWrite.CounterShare(share.epochHlc(), 0, 0, amount)));
             rest -= amount;
         }
         return notes;

@@ -5,7 +5,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Randomness;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.MemoryStorage;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
@@ -124,7 +124,7 @@ final class ModelStore implements AutoCloseable {
         database.close();
         storage = backup.fork();
         Batch mark = new Batch();
-        Checkpoint.markRestored(mark);
+        StoreCheckpoint.markRestored(mark);
         storage.write(mark);
         archive = new MemoryArchive();
         open();

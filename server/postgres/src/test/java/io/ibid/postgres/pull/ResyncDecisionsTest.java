@@ -161,6 +161,6 @@ class ResyncDecisionsTest {
         return new FieldWrite(
                 parts[0].isEmpty() ? Path.ROOT : Path.of(parts[0].split("[.]", -1)),
                 new Dot(numbers[0], new Actor(1, 1)),
-                numbers.length == 1 ? null : new FieldWrite.Share(0, numbers[1], numbers[2], numbers[3]));
+                numbers.length == 1 ? null : new FieldWrite.CounterShare(0, numbers[1], numbers[2], numbers[3]));
     }
 }

@@ -76,7 +76,9 @@ class RetryDecisionTest {
         // The share of a device that increments "again" includes what PostgreSQL had before the deletion.
         boolean isHusk = kind.equals("husk") || kind.equals("again");
         FieldWrite share = new FieldWrite(
-                Path.of("n"), new Dot(9, Actor.ZERO), new FieldWrite.Share(0, kind.equals("again") ? 5 : 0, 0, -7));
+                Path.of("n"),
+                new Dot(9, Actor.ZERO),
+                new FieldWrite.CounterShare(0, kind.equals("again") ? 5 : 0, 0, -7));
         ConnectorEvent event = new ConnectorEvent(
                 kind.equals("values") ? 0 : 1,
                 key(1),

@@ -20,8 +20,8 @@ import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.StoredResumeToken;
 import io.ibid.core.store.image.Stubs;
-import io.ibid.core.store.image.Token;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.read.SnapshotSource;
@@ -150,7 +150,7 @@ public final class Head {
     }
 
     /** Returns the resume token for a sender, or null. */
-    public @Nullable Token token(StoreId sender) {
+    public @Nullable StoredResumeToken token(StoreId sender) {
         return image().token(sender);
     }
 

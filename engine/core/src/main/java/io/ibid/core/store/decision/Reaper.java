@@ -10,8 +10,8 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.PurgeRecords;
 import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.StoredResumeToken;
 import io.ibid.core.store.image.Stub;
-import io.ibid.core.store.image.Token;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
@@ -76,7 +76,7 @@ public final class Reaper {
     private static final long WITHHELD_MS = 730 * 24 * HOUR_MS;
 
     private final Rule rule;
-    private final ToLongFunction<Token> reportedUpTo;
+    private final ToLongFunction<StoredResumeToken> reportedUpTo;
     private byte @Nullable [] nextTombstone = Keys.tombstonesFrom(0);
     private byte @Nullable [] nextEviction = {Keys.EVICTED};
     private byte @Nullable [] nextPurgeRecord = Keys.purgeRecords();
@@ -87,7 +87,7 @@ public final class Reaper {
     /**
      * @param reportedUpTo returns this store's commit up to which evictions were reported to the remote peer of a token
      */
-    public Reaper(Rule rule, ToLongFunction<Token> reportedUpTo) {
+    public Reaper(Rule rule, ToLongFunction<StoredResumeToken> reportedUpTo) {
         this.rule = rule;
         this.reportedUpTo = reportedUpTo;
     }
@@ -178,7 +178,7 @@ public final class Reaper {
     private byte @Nullable [] reportedEvictions(Head head, byte[] from, Epochs epochs, List<DocumentKey> evictions) {
         Image image = head.image();
         long reported = SavedSegment.LaneRow.leastOwnCommit(image.snapshot());
-        for (Token token : image.tokens().values()) {
+        for (StoredResumeToken token : image.tokens().values()) {
             reported = Math.min(reported, reportedUpTo.applyAsLong(token));
         }
         try (Cursor cursor = image.snapshot().scan(from, Keys.after(new byte[] {Keys.EVICTED}), false)) {

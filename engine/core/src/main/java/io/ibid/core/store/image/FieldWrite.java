@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param path the root stands for an insert or a deletion
  * @param share null unless the write is to a counter of integers
  */
-public record FieldWrite(Path path, Dot dot, @Nullable Share share) {
+public record FieldWrite(Path path, Dot dot, @Nullable CounterShare share) {
 
     /**
      * The sum of one actor's increments, before and after the merge.
@@ -33,7 +33,7 @@ public record FieldWrite(Path path, Dot dot, @Nullable Share share) {
      * @param epochHlc the time of the counter's last RESTART, or 0
      * @param knownHlc the time of the actor's newest event that the document had before
      */
-    public record Share(long epochHlc, long knownHlc, long before, long after) {}
+    public record CounterShare(long epochHlc, long knownHlc, long before, long after) {}
 
     /** Returns the writes that the new version of a document has, and the old one lacks. */
     public static List<FieldWrite> between(Document old, Document now) {
@@ -65,12 +65,12 @@ public record FieldWrite(Path path, Dot dot, @Nullable Share share) {
                     || CounterStarts.isStart(dot, slot.cell(i))) {
                 continue;
             }
-            Share share = null;
+            CounterShare share = null;
             if (total != null) {
                 long knownHlc = old.vv().get(dot.actor());
                 long restoredHlc = restoredHlc(slot, dot);
                 long before = totalOf(old.slots().get(key), dot.actor(), epochHlc, restoredHlc);
-                share = new Share(epochHlc, Math.max(knownHlc, restoredHlc), before, total);
+                share = new CounterShare(epochHlc, Math.max(knownHlc, restoredHlc), before, total);
             }
             writes.add(new FieldWrite(key.path(), dot, share));
         }
@@ -135,7 +135,8 @@ public record FieldWrite(Path path, Dot dot, @Nullable Share share) {
             path = path.child(new String(in.blob(), StandardCharsets.UTF_8));
         }
         Dot dot = new Dot(in.fixed64(), Actor.of(in.bytes(Actor.LENGTH)));
-        Share share = in.varint(1) == 0 ? null : new Share(in.fixed64(), in.fixed64(), in.fixed64(), in.fixed64());
+        CounterShare share =
+                in.varint(1) == 0 ? null : new CounterShare(in.fixed64(), in.fixed64(), in.fixed64(), in.fixed64());
         return new FieldWrite(path, dot, share);
     }
 }

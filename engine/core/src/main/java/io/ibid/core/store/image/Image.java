@@ -237,14 +237,14 @@ public record Image(
     }
 
     @Nullable
-    public Token token(StoreId sender) {
+    public StoredResumeToken token(StoreId sender) {
         byte[] key = Keys.token(sender);
         byte[] value = snapshot.get(key);
         return value == null ? null : token(key, value);
     }
 
-    public SortedMap<StoreId, Token> tokens() {
-        SortedMap<StoreId, Token> tokens = new TreeMap<>();
+    public SortedMap<StoreId, StoredResumeToken> tokens() {
+        SortedMap<StoreId, StoredResumeToken> tokens = new TreeMap<>();
         byte[] prefix = {Keys.TOKENS};
         try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
             while (cursor.next()) {
@@ -254,11 +254,11 @@ public record Image(
         return tokens;
     }
 
-    private static Token token(byte[] key, byte[] value) {
+    private static StoredResumeToken token(byte[] key, byte[] value) {
         return Corruption.read(key, () -> {
             ByteReader in = new ByteReader(value);
             long ownCommit = in.varint();
-            return new Token(ownCommit, in.bytes(in.remaining()));
+            return new StoredResumeToken(ownCommit, in.bytes(in.remaining()));
         });
     }
 

@@ -17,7 +17,7 @@ import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.References;
-import io.ibid.core.store.image.Token;
+import io.ibid.core.store.image.StoredResumeToken;
 import io.ibid.core.store.image.UndeliveredBlobTable;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
@@ -296,12 +296,12 @@ public final class Published implements AutoCloseable {
     }
 
     /** Returns the resume token for a sender, or null. */
-    public @Nullable Token token(StoreId sender) {
+    public @Nullable StoredResumeToken token(StoreId sender) {
         return image().token(sender);
     }
 
     /** Returns all resume tokens, by sender. */
-    public SortedMap<StoreId, Token> tokens() {
+    public SortedMap<StoreId, StoredResumeToken> tokens() {
         return image().tokens();
     }
 

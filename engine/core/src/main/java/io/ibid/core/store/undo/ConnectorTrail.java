@@ -177,7 +177,7 @@ public final class ConnectorTrail {
         long amount = 0;
         for (FieldWrite write : event.writes()) {
             if (write.path().equals(counter)) {
-                FieldWrite.Share share = write.share();
+                FieldWrite.CounterShare share = write.share();
                 Long removed = mistake.removedIncrementsBefore(counter, write.dot());
                 if (share == null || removed == null) {
                     return 0;

@@ -13,7 +13,7 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.SidePut;
-import io.ibid.core.store.image.Token;
+import io.ibid.core.store.image.StoredResumeToken;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
@@ -51,7 +51,7 @@ public final class PeerRegistry {
     private final Env env;
     private final Supplier<Published> published;
     private final Writer writer;
-    private final TokenCache tokens;
+    private final ResumeTokenCache tokens;
     private final Runnable onStatusChanged;
     private final CoalescingTimer promptSave;
     private final SortedMap<PeerKey, PeerProgress> byKey = new TreeMap<>();
@@ -88,7 +88,7 @@ public final class PeerRegistry {
             Supplier<Published> published,
             Published opened,
             Writer writer,
-            TokenCache tokens,
+            ResumeTokenCache tokens,
             Runnable onStatusChanged) {
         this.env = env;
         this.published = published;
@@ -352,7 +352,7 @@ public final class PeerRegistry {
     }
 
     /** Anti-entropy runs daily while a sender is connected, so its time shows a token's age. */
-    private static long lastAntiEntropyMs(Token token) {
+    private static long lastAntiEntropyMs(StoredResumeToken token) {
         try {
             return ResumeToken.decode(token.bytes()).comparedMs();
         } catch (MalformedException unreadable) {
@@ -428,7 +428,7 @@ public final class PeerRegistry {
         return env.clock();
     }
 
-    TokenCache tokens() {
+    ResumeTokenCache tokens() {
         return tokens;
     }
 

@@ -54,7 +54,7 @@ public record ResumeToken(
      * @param tags the sender's filter at that point
      */
     public record Partial(
-            SortedSet<QueryKey> queries, Message.@Nullable Checkpoint checkpoint, SortedMap<String, Long> tags) {
+            SortedSet<QueryKey> queries, Message.@Nullable LaneCheckpoint checkpoint, SortedMap<String, Long> tags) {
         public void write(ByteWriter out) {
             out.varint(queries.size());
             queries.forEach(key -> ResumeToken.write(out, key));
@@ -156,16 +156,16 @@ public record ResumeToken(
      * A position within its baseline is stored as a commit beyond {@code readAt}, which every sender rejects if an
      * earlier release offers it. A later position is the same with and without the baseline.
      */
-    private static long storedCommit(Message.Checkpoint checkpoint) {
+    private static long storedCommit(Message.LaneCheckpoint checkpoint) {
         return checkpoint.commit() + (checkpoint.commit() == checkpoint.baseline() ? checkpoint.readAt() : 0);
     }
 
-    private static Message.Checkpoint readCheckpoint(ByteReader in) {
+    private static Message.LaneCheckpoint readCheckpoint(ByteReader in) {
         long stored = in.varint();
         DocumentKey document = readDocument(in);
         long readAt = in.varint();
         long baseline = Math.max(0, stored - readAt);
-        return new Message.Checkpoint(
+        return new Message.LaneCheckpoint(
                 baseline == 0 ? stored : baseline, document, readAt, in.fixed32(), null, baseline);
     }
 

@@ -29,7 +29,7 @@ final class AntiEntropy {
 
     private final ReceiveContext context;
     private final LocalSubscriptions queries;
-    private final TokenTracker tokens;
+    private final ResumeTokenTracker tokens;
     private final ReceiveReconciliation reconciliation;
 
     /** The collections that the latest round of this session has covered. */
@@ -41,7 +41,7 @@ final class AntiEntropy {
     AntiEntropy(
             ReceiveContext context,
             LocalSubscriptions queries,
-            TokenTracker tokens,
+            ResumeTokenTracker tokens,
             ReceiveReconciliation reconciliation) {
         this.context = context;
         this.queries = queries;

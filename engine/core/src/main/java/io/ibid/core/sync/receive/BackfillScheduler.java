@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class BackfillScheduler {
     private final ReceiveContext context;
     private final LocalSubscriptions queries;
-    private final TokenTracker tokens;
+    private final ResumeTokenTracker tokens;
     private final ReceiveLanes lanes;
 
     /** The incomplete queries; empty if all of them have the normal priority. */
@@ -48,7 +48,8 @@ final class BackfillScheduler {
     /** The most urgent priority that is incomplete and has not stalled. It holds back the less urgent ones. */
     private @Nullable Priority leader;
 
-    BackfillScheduler(ReceiveContext context, LocalSubscriptions queries, TokenTracker tokens, ReceiveLanes lanes) {
+    BackfillScheduler(
+            ReceiveContext context, LocalSubscriptions queries, ResumeTokenTracker tokens, ReceiveLanes lanes) {
         this.context = context;
         this.queries = queries;
         this.tokens = tokens;

@@ -73,7 +73,7 @@ final class CheckpointOffers {
             }
         }
         ResumeToken.Partial partial = token == null || hasEvicted ? null : token.partial();
-        Message.Checkpoint checkpoint = partial == null ? null : partial.checkpoint();
+        Message.LaneCheckpoint checkpoint = partial == null ? null : partial.checkpoint();
         if (partial != null
                 && checkpoint != null
                 && mayResume.test(partial.queries())

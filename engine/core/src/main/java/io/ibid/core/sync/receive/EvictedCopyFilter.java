@@ -22,7 +22,7 @@ import java.util.TreeSet;
  */
 final class EvictedCopyFilter {
     private final EvictionReporter evictions;
-    private final TokenTracker tokens;
+    private final ResumeTokenTracker tokens;
     private final boolean isServing;
     private final long startCommit;
 
@@ -32,7 +32,7 @@ final class EvictedCopyFilter {
     /** The documents that this session has skipped and then requested. Unchanged while the writer has a unit. */
     private final Set<DocumentKey> requested = new TreeSet<>();
 
-    EvictedCopyFilter(ReceiveContext context, EvictionReporter evictions, TokenTracker tokens) {
+    EvictedCopyFilter(ReceiveContext context, EvictionReporter evictions, ResumeTokenTracker tokens) {
         this.evictions = evictions;
         this.tokens = tokens;
         this.isServing = context.host().access().serves(context.remote());

@@ -21,7 +21,7 @@ import java.util.SortedSet;
 record InterruptedLane(
         SortedSet<QueryKey> queries,
         List<Segment> segments,
-        Message.Checkpoint checkpoint,
+        Message.LaneCheckpoint checkpoint,
         SortedMap<String, Long> tags,
         List<Message.NeededDocument> needed,
         long tokenCommit,

@@ -32,7 +32,7 @@ final class ProgressiveApplier {
     private final ReceiveContext context;
     private final ReceiveLanes lanes;
     private final LocalSubscriptions queries;
-    private final TokenTracker tokens;
+    private final ResumeTokenTracker tokens;
     private final UnitWriter writer;
     private final UnitApplier unit;
     private final HeldResponder held;
@@ -51,7 +51,7 @@ final class ProgressiveApplier {
             ReceiveContext context,
             ReceiveLanes lanes,
             LocalSubscriptions queries,
-            TokenTracker tokens,
+            ResumeTokenTracker tokens,
             UnitWriter writer,
             UnitApplier unit,
             HeldResponder held,

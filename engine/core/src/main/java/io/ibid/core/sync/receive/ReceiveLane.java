@@ -267,8 +267,8 @@ final class ReceiveLane {
         return closed;
     }
 
-    private static Message.Checkpoint checkpointOf(Message.Cut cut) {
-        return new Message.Checkpoint(cut.commit(), null, cut.commit(), cut.chain());
+    private static Message.LaneCheckpoint checkpointOf(Message.Cut cut) {
+        return new Message.LaneCheckpoint(cut.commit(), null, cut.commit(), cut.chain());
     }
 
     /**
@@ -280,7 +280,7 @@ final class ReceiveLane {
      */
     @Nullable
     InterruptedLane interruptAfter(ResumeToken token, List<Segment> closed) {
-        Message.Checkpoint checkpoint = staging.checkpoint();
+        Message.LaneCheckpoint checkpoint = staging.checkpoint();
         if (checkpoint == null || checkpoint.commit() <= token.commit()) {
             return null;
         }
@@ -298,7 +298,7 @@ final class ReceiveLane {
      */
     @Nullable
     InterruptedLane interrupt(SortedSet<QueryKey> keys) {
-        Message.Checkpoint checkpoint = staging.checkpoint();
+        Message.LaneCheckpoint checkpoint = staging.checkpoint();
         // The lane may be abandoned, or complete if a full heap has aborted its CUT.
         if (checkpoint == null || noResume != null || !phase.canBecome(Phase.INTERRUPTED) || keys.isEmpty()) {
             return null;
@@ -309,7 +309,7 @@ final class ReceiveLane {
 
     @Override
     public String toString() {
-        Message.Checkpoint checkpoint = staging.checkpoint();
+        Message.LaneCheckpoint checkpoint = staging.checkpoint();
         return "lane " + number + " " + phase + " queries=" + queries.size() + " staged=" + staging.bytes()
                 + (checkpoint == null ? "" : " checkpoint=" + checkpoint.commit())
                 + (noResume == null ? "" : " noResume=" + noResume);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class ReceiveProgress {
     private final ReceiveContext context;
     private final LocalSubscriptions queries;
-    private final TokenTracker tokens;
+    private final ResumeTokenTracker tokens;
     private final EvictionReporter evictions;
     private final BackfillCounts counts;
 
@@ -28,7 +28,7 @@ final class ReceiveProgress {
     ReceiveProgress(
             ReceiveContext context,
             LocalSubscriptions queries,
-            TokenTracker tokens,
+            ResumeTokenTracker tokens,
             EvictionReporter evictions,
             long helloHead) {
         this.context = context;

@@ -71,7 +71,7 @@ final class ReceiveResumption {
 
     private final ReceiveContext context;
     private final LocalSubscriptions queries;
-    private final TokenTracker tokens;
+    private final ResumeTokenTracker tokens;
     private final EvictionReporter evictions;
     private final IncomingSetAside setAside;
     private final UnitPipeline pipeline;
@@ -88,7 +88,7 @@ final class ReceiveResumption {
     ReceiveResumption(
             ReceiveContext context,
             LocalSubscriptions queries,
-            TokenTracker tokens,
+            ResumeTokenTracker tokens,
             EvictionReporter evictions,
             IncomingSetAside setAside,
             UnitPipeline pipeline,

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class Receiver {
     private final ReceiveContext context;
     private final LocalSubscriptions queries;
-    private final TokenTracker tokens;
+    private final ResumeTokenTracker tokens;
     private final EvictionReporter evictions;
     private final RetainedCopyReporter retainedCopies;
     private final IncomingSetAside setAside;
@@ -68,7 +68,7 @@ public final class Receiver {
             FrameReader in) {
         context = new ReceiveContext(host, registry, session, remote, host.progress(remote));
         queries = new LocalSubscriptions(host.config(), host.access().serves(remote));
-        tokens = new TokenTracker(context);
+        tokens = new ResumeTokenTracker(context);
         evictions = new EvictionReporter(context);
         retainedCopies = new RetainedCopyReporter(context, evictions);
         progress = new ReceiveProgress(context, queries, tokens, evictions, helloHead);

@@ -9,7 +9,7 @@ import io.ibid.core.store.Commit;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.image.SidePut;
-import io.ibid.core.store.image.Token;
+import io.ibid.core.store.image.StoredResumeToken;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.context.SessionContext;
@@ -20,7 +20,7 @@ import io.ibid.core.sync.progress.BackfillHistory;
 import io.ibid.core.sync.progress.EvictionPosition;
 import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.sync.progress.ResumeToken;
-import io.ibid.core.sync.progress.TokenCache;
+import io.ibid.core.sync.progress.ResumeTokenCache;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.value.MalformedException;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that all {@link Receiver}s of one database share, or that outlives their sessions. Loop only. */
 public final class ReceiverRegistry {
-    private final TokenCache tokens;
+    private final ResumeTokenCache tokens;
     private final Map<String, SubscriptionMatcher> matchers = new TreeMap<>();
     private final StagingStorage staging;
     private final InterruptedTransfers interrupted;
@@ -68,7 +68,7 @@ public final class ReceiverRegistry {
     private @Nullable SetMembers setsDraft;
 
     public ReceiverRegistry(
-            Env env, SyncConfig config, Writer writer, TokenCache tokens, ProgressiveSync progressiveSync) {
+            Env env, SyncConfig config, Writer writer, ResumeTokenCache tokens, ProgressiveSync progressiveSync) {
         this.tokens = tokens;
         this.progressiveSync = progressiveSync;
         this.history = new BackfillHistory(progressiveSync);
@@ -77,7 +77,7 @@ public final class ReceiverRegistry {
     }
 
     /** At startup: loads the stored resume tokens, and continues the progressive sync that one of them may record. */
-    public void load(SortedMap<StoreId, Token> stored) {
+    public void load(SortedMap<StoreId, StoredResumeToken> stored) {
         stored.forEach((sender, bytes) -> {
             try {
                 ResumeToken token = ResumeToken.decode(bytes.bytes());

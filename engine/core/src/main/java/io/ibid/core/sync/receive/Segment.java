@@ -24,7 +24,7 @@ final class Segment {
     /** Entries may be added. */
     private record Filling() implements Phase {}
 
-    private record Sealed(long readAt, Message.@Nullable Checkpoint checkpoint, BooleanSupplier isFlushed)
+    private record Sealed(long readAt, Message.@Nullable LaneCheckpoint checkpoint, BooleanSupplier isFlushed)
             implements Phase {}
 
     /** The segment has released its share of the blocks. */
@@ -91,7 +91,7 @@ final class Segment {
     }
 
     /** @param isFlushed returns whether the spilled entries are written */
-    void seal(long readAt, Message.@Nullable Checkpoint checkpoint, BooleanSupplier isFlushed) {
+    void seal(long readAt, Message.@Nullable LaneCheckpoint checkpoint, BooleanSupplier isFlushed) {
         if (phase instanceof Discarded) {
             throw new AssertionError(this + " is staged again");
         }
@@ -117,7 +117,7 @@ final class Segment {
     }
 
     /** Returns how far the lane has come with this sealed segment and all before it; null if unknown. */
-    Message.@Nullable Checkpoint checkpoint() {
+    Message.@Nullable LaneCheckpoint checkpoint() {
         return sealed().checkpoint;
     }
 

@@ -61,7 +61,7 @@ final class Staging {
     private long readAt;
 
     /** How far the sender has come with the lane; null if unknown. */
-    private Message.@Nullable Checkpoint checkpoint;
+    private Message.@Nullable LaneCheckpoint checkpoint;
 
     /**
      * @param runLength how many entries a segment may have that begins with a given one
@@ -93,11 +93,11 @@ final class Staging {
         readAt = commit;
     }
 
-    Message.@Nullable Checkpoint checkpoint() {
+    Message.@Nullable LaneCheckpoint checkpoint() {
         return checkpoint;
     }
 
-    void setCheckpoint(Message.@Nullable Checkpoint next) {
+    void setCheckpoint(Message.@Nullable LaneCheckpoint next) {
         checkpoint = next;
     }
 

@@ -109,7 +109,7 @@ final class UnitApplier {
     private final ReceiveLanes lanes;
     private final LocalSubscriptions queries;
     private final EvictionReporter evictions;
-    private final TokenTracker tokens;
+    private final ResumeTokenTracker tokens;
     private final UnitWriter writer;
     private final Prebuilder prebuilder;
     private final LazyPush lazyPush;
@@ -128,7 +128,7 @@ final class UnitApplier {
             ReceiveLanes lanes,
             LocalSubscriptions queries,
             EvictionReporter evictions,
-            TokenTracker tokens,
+            ResumeTokenTracker tokens,
             UnitWriter writer,
             Prebuilder prebuilder) {
         this.context = context;

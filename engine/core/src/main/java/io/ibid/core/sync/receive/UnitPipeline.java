@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
  */
 final class UnitPipeline {
     private final ReceiveContext context;
-    private final TokenTracker tokens;
+    private final ResumeTokenTracker tokens;
     private final ReceiveProgress progress;
     private final FrameReader in;
     private final StagingStorage.Allowance memory;
@@ -34,7 +34,7 @@ final class UnitPipeline {
     UnitPipeline(
             ReceiveContext context,
             LocalSubscriptions queries,
-            TokenTracker tokens,
+            ResumeTokenTracker tokens,
             EvictionReporter evictions,
             IncomingSetAside setAside,
             ReceiveProgress progress,

@@ -29,7 +29,7 @@
  * <h2>Beside that path</h2>
  *
  * <ul>
- *   <li>{@code LocalSubscriptions} numbers our queries, and {@code TokenTracker} keeps the resume token.
+ *   <li>{@code LocalSubscriptions} numbers our queries, and {@code ResumeTokenTracker} keeps the resume token.
  *   <li>{@code BackfillScheduler} holds back the backfills of less urgent queries.
  *   <li>{@code Prebuilder} has the tables of a large backfill written before its commit, while local writes continue.
  *   <li>{@code ProgressiveApplier} commits a first backfill in batches before its CUT, if the app asks for that.

@@ -35,10 +35,10 @@ final class EntryBuffer {
         }
     }
 
-    /** The positions of a {@link Message.Checkpoint}. */
+    /** The positions of a {@link Message.LaneCheckpoint}. */
     record ScanProgress(long commit, DocumentKey document, Message.@Nullable ScanPosition checked) {}
 
-    private record Checkpoint(long position, ScanProgress scan) {}
+    private record ScanCheckpoint(long position, ScanProgress scan) {}
 
     /**
      * An entry that is not encoded yet.
@@ -85,7 +85,7 @@ final class EntryBuffer {
      * The checkpoints that no CHUNK has reported yet. Allocated on demand and dropped at the CUT, to keep idle sessions
      * small.
      */
-    private @Nullable Deque<Checkpoint> checkpoints;
+    private @Nullable Deque<ScanCheckpoint> checkpoints;
 
     EntryBuffer(int lane, FrameWriter out, RemoteStaging remote, MemoryAccount memory) {
         this.lane = lane;
@@ -231,7 +231,7 @@ final class EntryBuffer {
             if (!checkpoints.isEmpty() && checkpoints.getLast().position == end) {
                 checkpoints.removeLast();
             }
-            checkpoints.add(new Checkpoint(end, scan));
+            checkpoints.add(new ScanCheckpoint(end, scan));
         }
     }
 

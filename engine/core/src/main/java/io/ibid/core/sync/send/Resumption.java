@@ -77,7 +77,7 @@ final class Resumption {
     }
 
     /** Returns whether the lane was read at a commit that our history lacks, which proves a restore. */
-    static boolean isOfLostHistory(Message.Checkpoint checkpoint, Published snapshot) {
+    static boolean isOfLostHistory(Message.LaneCheckpoint checkpoint, Published snapshot) {
         if (checkpoint.readAt() > snapshot.commitId()) {
             return true;
         }
@@ -91,7 +91,7 @@ final class Resumption {
             List<RemoteSubscription> subscriptions,
             FilterTags tags,
             Published snapshot) {
-        Message.Checkpoint checkpoint = backfill.checkpoint();
+        Message.LaneCheckpoint checkpoint = backfill.checkpoint();
         SortedSet<String> collections = collectionsOf(subscriptions);
         return !subscriptions.isEmpty()
                 && (checkpoint.commit() > 0 || checkpoint.document() == null) // commit 0 has no documents

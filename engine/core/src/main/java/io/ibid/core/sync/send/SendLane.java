@@ -46,7 +46,7 @@ final class SendLane {
      * The checkpoint up to which the remote peer has staged the changes of an earlier session. It is set while a
      * resumed lane scans those changes again.
      */
-    private Message.@Nullable Checkpoint stagedUpTo;
+    private Message.@Nullable LaneCheckpoint stagedUpTo;
 
     /**
      * The position up to which the stream holds all departures. Null until the unit has had a full page of HELD
@@ -181,7 +181,7 @@ final class SendLane {
 
     /** Continues from where an earlier session was interrupted. */
     void resume(Message.BackfillOffer offer) {
-        Message.Checkpoint checkpoint = offer.checkpoint();
+        Message.LaneCheckpoint checkpoint = offer.checkpoint();
         endRescan(); // if RESUME has more offers than there are lanes, the last lane resumes twice
         stream.restartScan(Ablation.RESUME_IN_COMMIT_ORDER.isOn() ? 0 : checkpoint.baseline());
         boolean isOfCut = checkpoint.document() == null;

@@ -417,7 +417,7 @@ final class SendStream {
         if (!flush(snapshot)) {
             return false;
         }
-        Message.Checkpoint checkpoint = takeCheckpoint(snapshot);
+        Message.LaneCheckpoint checkpoint = takeCheckpoint(snapshot);
         if (checkpoint != null) {
             context.session()
                     .send(new Message.Chunk(
@@ -451,7 +451,7 @@ final class SendStream {
         buffer.discardCheckpoints();
     }
 
-    private Message.@Nullable Checkpoint takeCheckpoint(Published snapshot) {
+    private Message.@Nullable LaneCheckpoint takeCheckpoint(Published snapshot) {
         ScanProgress last = buffer.takeCheckpoint();
         if (last == null) {
             return null;
@@ -463,7 +463,7 @@ final class SendStream {
             throw new AssertionError("a checkpoint of lane " + number + " is out of order: baseline=" + baseline
                     + " checked=" + checkedAt + " commit=" + last.commit() + " readAt=" + readAt);
         }
-        return new Message.Checkpoint(
+        return new Message.LaneCheckpoint(
                 last.commit(),
                 last.document(),
                 readAt,
@@ -589,7 +589,7 @@ final class SendStream {
         bytesSinceCut += length;
         context.statistics().countSentBytes(length);
         // The last CHUNK needs no checkpoint, since a CUT follows it.
-        Message.Checkpoint checkpoint = buffer.isEmpty() ? null : takeCheckpoint(snapshot);
+        Message.LaneCheckpoint checkpoint = buffer.isEmpty() ? null : takeCheckpoint(snapshot);
         context.session()
                 .send(new Message.Chunk(
                         number, sequence, snapshot.commitId(), tagChanges.get(), length, List.of(), checkpoint));

@@ -145,7 +145,7 @@ final class SetGate implements SetWatch.Listener {
         if (phase instanceof Phase.Evaluating(RemotePeer peer, Consumer<RemotePeer> admit)) {
             Policy policy = peer.followsSets()
                     ? new FollowedRights(session, env, peer, sets)
-                    : new TokenRights(session, env.timers(), watch.membership(), peer, sets);
+                    : new LoginTokenRights(session, env.timers(), watch.membership(), peer, sets);
             phase = phase.transitionTo(new Phase.Enforcing(policy, sets), session);
             policy.onPublished(sets);
             if (!session.isEnded()) {
@@ -220,7 +220,7 @@ final class SetGate implements SetWatch.Listener {
                 return;
             }
             try {
-                TokenRights.endSession(session, policy.remote());
+                LoginTokenRights.endSession(session, policy.remote());
             } finally {
                 done.accept(new Decided.Failed(new IbidException(ErrorCode.PERMISSION_DENIED, Membership.CHANGED)));
             }

@@ -335,8 +335,8 @@ public final class FrameReader {
         DocumentKey document = (flags & MessageType.OFFER_DOCUMENT) != 0
                 ? dictionaries().document(in).key()
                 : null;
-        Message.Checkpoint checkpoint = withOptionalFields(
-                new Message.Checkpoint(commit, document, unsigned(), in.fixed32()),
+        Message.LaneCheckpoint checkpoint = withOptionalFields(
+                new Message.LaneCheckpoint(commit, document, unsigned(), in.fixed32()),
                 (flags & MessageType.OFFER_CHECKED) != 0,
                 (flags & MessageType.OFFER_BASELINE) != 0);
         return new Message.BackfillOffer(queries, checkpoint, tags(true), needed());
@@ -374,7 +374,7 @@ public final class FrameReader {
             previousCommit += in.zigzag();
         }
         SortedMap<String, Long> tags = tags((flags & MessageType.HAS_TAGS) != 0);
-        Message.Checkpoint checkpoint = (flags & MessageType.CHUNK_CHECKPOINT) != 0 ? checkpoint(flags) : null;
+        Message.LaneCheckpoint checkpoint = (flags & MessageType.CHUNK_CHECKPOINT) != 0 ? checkpoint(flags) : null;
         ByteReader bytes = in.slice(in.count(1));
         int length = bytes.remaining();
         int lane = flags & MessageType.LANE_MASK;
@@ -423,22 +423,24 @@ public final class FrameReader {
                 .toList();
     }
 
-    private Message.Checkpoint checkpoint(int flags) {
+    private Message.LaneCheckpoint checkpoint(int flags) {
         Message.ScanPosition sent = positionBefore(previousCommit);
         return withOptionalFields(
-                new Message.Checkpoint(sent.commit(), sent.document(), previousCommit, in.fixed32()),
+                new Message.LaneCheckpoint(sent.commit(), sent.document(), previousCommit, in.fixed32()),
                 (flags & MessageType.CHUNK_CHECKED) != 0,
                 (flags & MessageType.CHUNK_BASELINE) != 0);
     }
 
-    private Message.Checkpoint withOptionalFields(Message.Checkpoint sent, boolean hasChecked, boolean hasBaseline) {
+    private Message.LaneCheckpoint withOptionalFields(
+            Message.LaneCheckpoint sent, boolean hasChecked, boolean hasBaseline) {
         Message.ScanPosition checked = hasChecked ? positionBefore(sent.commit()) : null;
         long baseline = hasBaseline ? requireUnsigned(sent.commit() - unsigned()) : 0;
         if (checked != null && checked.commit() < baseline) {
             throw new ProtocolException(
                     "a checkpoint that is checked at " + checked.commit() + ", before its baseline " + baseline);
         }
-        return new Message.Checkpoint(sent.commit(), sent.document(), sent.readAt(), sent.chain(), checked, baseline);
+        return new Message.LaneCheckpoint(
+                sent.commit(), sent.document(), sent.readAt(), sent.chain(), checked, baseline);
     }
 
     private Message.ScanPosition positionBefore(long commit) {

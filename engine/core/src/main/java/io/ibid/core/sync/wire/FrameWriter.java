@@ -281,7 +281,7 @@ public final class FrameWriter {
 
     private void interruptedBackfill(Message.BackfillOffer backfill) {
         numbers(backfill.queries());
-        Message.Checkpoint checkpoint = backfill.checkpoint();
+        Message.LaneCheckpoint checkpoint = backfill.checkpoint();
         out.varint(checkpoint.commit())
                 .u8((checkpoint.document() == null ? 0 : MessageType.OFFER_DOCUMENT)
                         | (checkpoint.checked() == null ? 0 : MessageType.OFFER_CHECKED)
@@ -310,7 +310,7 @@ public final class FrameWriter {
     }
 
     private void chunk(Message.Chunk m) {
-        Message.Checkpoint checkpoint = m.checkpoint();
+        Message.LaneCheckpoint checkpoint = m.checkpoint();
         boolean hasReadAt = m.readAt() != previousCommit;
         out.u8(m.lane()
                 | (m.tags().isEmpty() ? 0 : MessageType.HAS_TAGS)
@@ -332,7 +332,7 @@ public final class FrameWriter {
         lane(m.lane()).moveTo(out, m.length());
     }
 
-    private void optionalFields(Message.Checkpoint checkpoint) {
+    private void optionalFields(Message.LaneCheckpoint checkpoint) {
         Message.ScanPosition checked = checkpoint.checked();
         if (checked != null) {
             dictionaries().document(out.varint(checkpoint.commit() - checked.commit()), checked.document());

@@ -186,14 +186,14 @@ public sealed interface Message {
      * @param checked up to here the lane has also sent the documents that left its queries; null if that is not stated
      * @param baseline the scan treats all commits up to this one as a part of it, so no position is earlier; 0 for none
      */
-    record Checkpoint(
+    record LaneCheckpoint(
             long commit,
             @Nullable DocumentKey document,
             long readAt,
             int chain,
             @Nullable ScanPosition checked,
             long baseline) {
-        public Checkpoint(long commit, @Nullable DocumentKey document, long readAt, int chain) {
+        public LaneCheckpoint(long commit, @Nullable DocumentKey document, long readAt, int chain) {
             this(commit, document, readAt, chain, null, 0);
         }
     }
@@ -209,7 +209,7 @@ public sealed interface Message {
      * @param needed the documents that must be sent again, although they precede the checkpoint
      */
     record BackfillOffer(
-            List<Long> queries, Checkpoint checkpoint, SortedMap<String, Long> tags, List<NeededDocument> needed) {
+            List<Long> queries, LaneCheckpoint checkpoint, SortedMap<String, Long> tags, List<NeededDocument> needed) {
         public BackfillOffer {
             queries = List.copyOf(queries);
             needed = List.copyOf(needed);
@@ -221,7 +221,7 @@ public sealed interface Message {
      * may {@link Reuse} each item once, until the ACK of a CUT that leaves no backfill open.
      *
      * @param pieces the {@link Piece}s of entries that have arrived in part
-     * @param baseline that of the {@link Checkpoint}s with which the runs arrived; 0 for none
+     * @param baseline that of the {@link LaneCheckpoint}s with which the runs arrived; 0 for none
      */
     record Staged(List<Run> runs, List<ContentHash> pieces, long baseline) implements Message {
         public Staged {
@@ -340,7 +340,7 @@ public sealed interface Message {
             SortedMap<String, Long> tags,
             int length,
             List<Entry> entries,
-            @Nullable Checkpoint checkpoint)
+            @Nullable LaneCheckpoint checkpoint)
             implements Message {
         public Chunk {
             entries = List.copyOf(entries);

@@ -58,7 +58,7 @@ class ResumeTokenTest {
 
     private static ResumeToken partialAt(long commit, long baseline) {
         DocumentKey document = new DocumentKey("c0", DocumentId.of(Value.of("c")));
-        Message.Checkpoint checkpoint = new Message.Checkpoint(commit, document, 90, 7, null, baseline);
+        Message.LaneCheckpoint checkpoint = new Message.LaneCheckpoint(commit, document, 90, 7, null, baseline);
         return token(queries(0)).withPartial(new ResumeToken.Partial(queries(1), checkpoint, Message.NO_TAGS));
     }
 

@@ -22,7 +22,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.progress.ProgressiveSync;
-import io.ibid.core.sync.progress.TokenCache;
+import io.ibid.core.sync.progress.ResumeTokenCache;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
@@ -69,7 +69,7 @@ class ReceiverRegistryTest {
                     memory),
             SyncConfig.of("t", PEER, false),
             recording(Writer.class, "writer"),
-            new TokenCache(),
+            new ResumeTokenCache(),
             progressive);
     private final SessionContext older = recording(SessionContext.class, "older");
     private final SessionContext newer = recording(SessionContext.class, "newer");
@@ -227,7 +227,7 @@ class ReceiverRegistryTest {
     @Test
     void a_session_can_end_after_a_full_heap_has_aborted_the_cut_of_a_backfill() {
         ReceiveLane lane = newLanes().open(resumeOk(1), false);
-        lane.staging().setCheckpoint(new Message.Checkpoint(1, null, 1, 0));
+        lane.staging().setCheckpoint(new Message.LaneCheckpoint(1, null, 1, 0));
         TreeSet<QueryKey> keys = new TreeSet<>(List.of(QueryKey.EVERYTHING));
         lane.complete(keys, cut(1), Message.NO_TAGS);
 

@@ -25,7 +25,7 @@ class ResumePlanTest {
 
     private static Message.BackfillOffer offer(long commit, Long... queries) {
         return new Message.BackfillOffer(
-                List.of(queries), new Message.Checkpoint(commit, null, commit, 0), Message.NO_TAGS, List.of());
+                List.of(queries), new Message.LaneCheckpoint(commit, null, commit, 0), Message.NO_TAGS, List.of());
     }
 
     private List<String> plan(Message.BackfillOffer... offers) {

@@ -95,8 +95,8 @@ class ReuseTest {
 
     private static Message.Chunk chunkWithBaseline(long baseline, long checkedAt) {
         DocumentKey key = new DocumentKey("c", DocumentId.of(Value.of("a")));
-        Message.Checkpoint checkpoint =
-                new Message.Checkpoint(5, key, 9, 7, new Message.ScanPosition(checkedAt, key), baseline);
+        Message.LaneCheckpoint checkpoint =
+                new Message.LaneCheckpoint(5, key, 9, 7, new Message.ScanPosition(checkedAt, key), baseline);
         return new Message.Chunk(1, 1, 9, Message.NO_TAGS, 0, List.of(), checkpoint);
     }
 
@@ -136,8 +136,8 @@ class ReuseTest {
     @Test
     void the_bytes_of_a_checked_position_are_fixed() {
         Message.ScanPosition checked = new Message.ScanPosition(3, new DocumentKey("c", DocumentId.of(Value.of("a"))));
-        Message.Checkpoint checkpoint =
-                new Message.Checkpoint(5, new DocumentKey("c", DocumentId.of(Value.of("b"))), 9, 7, checked, 0);
+        Message.LaneCheckpoint checkpoint =
+                new Message.LaneCheckpoint(5, new DocumentKey("c", DocumentId.of(Value.of("b"))), 9, 7, checked, 0);
         List<Message> messages = List.of(
                 new Message.Chunk(1, 1, 9, Message.NO_TAGS, 0, List.of(), checkpoint),
                 new Message.Resume(

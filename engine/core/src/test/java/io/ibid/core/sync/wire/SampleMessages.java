@@ -111,12 +111,12 @@ final class SampleMessages {
                         List.of(
                                 new Message.BackfillOffer(
                                         List.of(7L),
-                                        new Message.Checkpoint(90, key("cars", "e"), 99, -1),
+                                        new Message.LaneCheckpoint(90, key("cars", "e"), 99, -1),
                                         Message.NO_TAGS,
                                         List.of()),
                                 new Message.BackfillOffer(
                                         List.of(9L),
-                                        new Message.Checkpoint(99, null, 99, -1),
+                                        new Message.LaneCheckpoint(99, null, 99, -1),
                                         tags,
                                         List.of(new Message.NeededDocument(key("cars", "e"), vector))))));
     }

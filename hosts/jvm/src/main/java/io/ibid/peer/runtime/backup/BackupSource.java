@@ -6,8 +6,8 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.file.Damage;
-import io.ibid.core.store.Checkpoint;
 import io.ibid.core.store.Store;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.encryption.SealedLines;
@@ -65,7 +65,7 @@ public final class BackupSource implements AutoCloseable {
     private final @Nullable EncryptionKey key;
     private final DataCipher cipher;
     private final Blobs blobs;
-    private final Checkpoint checkpoint;
+    private final StoreCheckpoint checkpoint;
     private final Deque<Runnable> releases;
     private Predicate<String> isAuthFileWanted = name -> true;
     private boolean isVerbatim;
@@ -80,7 +80,7 @@ public final class BackupSource implements AutoCloseable {
     }
 
     /** @param releases the tasks that {@link #close} runs, first to last */
-    BackupSource(DatabaseDirectory directory, Checkpoint checkpoint, Deque<Runnable> releases) {
+    BackupSource(DatabaseDirectory directory, StoreCheckpoint checkpoint, Deque<Runnable> releases) {
         this(
                 directory.identity().databaseId(),
                 directory.path(),
@@ -97,7 +97,7 @@ public final class BackupSource implements AutoCloseable {
             @Nullable EncryptionKey key,
             DataCipher cipher,
             Blobs blobs,
-            Checkpoint checkpoint,
+            StoreCheckpoint checkpoint,
             Deque<Runnable> releases) {
         this.key = key;
         this.cipher = cipher;
@@ -123,7 +123,7 @@ public final class BackupSource implements AutoCloseable {
                 options.encryptionKey(),
                 DatabaseDirectory.cipherOf(options),
                 blobs,
-                new Checkpoint(snapshot, snapshot),
+                new StoreCheckpoint(snapshot, snapshot),
                 releases);
     }
 
@@ -148,7 +148,7 @@ public final class BackupSource implements AutoCloseable {
             if (!Metadata.checkFormat(snapshot)) {
                 throw new IbidException(ErrorCode.IO_NOT_FOUND, "There is no database in " + directory.path());
             }
-            return new BackupSource(directory, new Checkpoint(snapshot, snapshot), releases);
+            return new BackupSource(directory, new StoreCheckpoint(snapshot, snapshot), releases);
         } catch (Throwable e) {
             releases.forEach(Runnable::run);
             throw e;
@@ -165,7 +165,7 @@ public final class BackupSource implements AutoCloseable {
         return databaseId;
     }
 
-    public Checkpoint checkpoint() {
+    public StoreCheckpoint checkpoint() {
         return checkpoint;
     }
 

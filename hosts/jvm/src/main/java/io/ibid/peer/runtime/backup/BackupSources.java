@@ -3,7 +3,7 @@ package io.ibid.peer.runtime.backup;
 import io.ibid.core.database.Database;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Snapshot;
-import io.ibid.core.store.Checkpoint;
+import io.ibid.core.store.StoreCheckpoint;
 import io.ibid.core.store.read.Published;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.thread.InFlight;
@@ -47,8 +47,8 @@ public final class BackupSources {
             releases.push(published::close);
             Snapshot newest = directory.durable().snapshot();
             releases.push(newest::close);
-            BackupSource source =
-                    new BackupSource(directory, new Checkpoint(published.image().snapshot(), newest), releases);
+            BackupSource source = new BackupSource(
+                    directory, new StoreCheckpoint(published.image().snapshot(), newest), releases);
             releases.addLast(() -> open.remove(source));
             open.add(source);
             return source;

@@ -16,14 +16,14 @@ import java.util.List;
 /**
  * Writes an archive, the format that keeps types, attachments and indexes. docs/internals/storage.md lists its lines.
  */
-public final class ArchiveWriter implements DocumentWriter {
+public final class ExportArchiveWriter implements DocumentWriter {
     static final int VERSION = 1;
 
     private final Writer out;
     private long documents;
 
     /** Writes the first line. */
-    public ArchiveWriter(Writer out, List<String> collections) throws IOException {
+    public ExportArchiveWriter(Writer out, List<String> collections) throws IOException {
         this.out = out;
         Value names = new Value.Array(collections.stream().<Value>map(Value::of).toList());
         line("ibid_archive", Value.of(VERSION), "collections", names);

@@ -5,7 +5,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.image.SidePut;
-import io.ibid.core.store.image.Token;
+import io.ibid.core.store.image.StoredResumeToken;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.progress.BackfillHistory.HistoryUpdate;
@@ -31,8 +31,8 @@ import org.slf4j.Logger;
  * older token is always valid. The first token that completes a query, or confirms a device's evictions, is written
  * at once. Loop only.
  */
-final class TokenTracker {
-    private static final Logger log = Logs.of(TokenTracker.class);
+final class ResumeTokenTracker {
+    private static final Logger log = Logs.of(ResumeTokenTracker.class);
 
     private final ReceiveContext context;
 
@@ -62,7 +62,7 @@ final class TokenTracker {
     /** The {@link #lastAntiEntropyMs} of a token that a change of rights has invalidated. */
     private long inheritedAntiEntropyMs = Long.MAX_VALUE;
 
-    TokenTracker(ReceiveContext context) {
+    ResumeTokenTracker(ReceiveContext context) {
         this.context = context;
         this.saveTimer = new CoalescingTimer(context.env().timers(), this::onSaveDue);
     }
@@ -96,7 +96,7 @@ final class TokenTracker {
     }
 
     private @Nullable ResumeToken readStored(Published snapshot) {
-        Token stored = snapshot.token(context.sender());
+        StoredResumeToken stored = snapshot.token(context.sender());
         try {
             return stored == null ? null : ResumeToken.decode(stored.bytes());
         } catch (MalformedException e) {

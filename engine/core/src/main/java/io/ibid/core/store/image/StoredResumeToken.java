@@ -8,4 +8,4 @@ package io.ibid.core.store.image;
  * @param bytes encoded by {@code sync} and opaque to the store; owned by this record
  */
 @SuppressWarnings("ArrayRecordComponent")
-public record Token(long ownCommit, byte[] bytes) {}
+public record StoredResumeToken(long ownCommit, byte[] bytes) {}

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * old login stays valid meanwhile, so the application notices nothing. Only a dial starts an exchange, and its backoff
  * repeats one that fails. Loop only.
  */
-final class TokenExchange {
+final class LoginTokenExchange {
     private static final long INTERVAL_MS = 1_000;
 
     /** Creates the attempt that exchanges a login. */
@@ -30,7 +30,7 @@ final class TokenExchange {
     private long nextStartMs;
 
     /** @param done gets the outcome of each exchange that is not cancelled */
-    TokenExchange(LoginContext context, Attempts attempts, Consumer<LoginOutcome> done) {
+    LoginTokenExchange(LoginContext context, Attempts attempts, Consumer<LoginOutcome> done) {
         this.context = context;
         this.attempts = attempts;
         this.done = done;

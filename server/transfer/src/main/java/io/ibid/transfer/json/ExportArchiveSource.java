@@ -24,10 +24,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of an archive that {@link ArchiveWriter} has written. Verifies attachments by their ids, and that the
+ * The entries of an archive that {@link ExportArchiveWriter} has written. Verifies attachments by their ids, and that the
  * archive is complete.
  */
-public final class ArchiveSource implements EntrySource {
+public final class ExportArchiveSource implements EntrySource {
     private static final Pattern START = Pattern.compile("\\s*\\{\\s*\"ibid_archive\"");
 
     private final InputFile file;
@@ -40,7 +40,7 @@ public final class ArchiveSource implements EntrySource {
      *
      * @param collection null for all collections. Otherwise it selects one of several, or renames the only one
      */
-    public ArchiveSource(InputFile file, @Nullable String collection, Warnings warnings) {
+    public ExportArchiveSource(InputFile file, @Nullable String collection, Warnings warnings) {
         this.file = file;
         this.warnings = warnings;
         List<String> names;
@@ -77,10 +77,10 @@ public final class ArchiveSource implements EntrySource {
 
     private List<String> readHeader(JsonTokens tokens) {
         Value.Struct header = nextLine(tokens);
-        if (!header.get("ibid_archive").equals(Value.of(ArchiveWriter.VERSION))) {
+        if (!header.get("ibid_archive").equals(Value.of(ExportArchiveWriter.VERSION))) {
             throw file.failure(
                     1,
-                    "this Ibid reads archives of version " + ArchiveWriter.VERSION
+                    "this Ibid reads archives of version " + ExportArchiveWriter.VERSION
                             + " only; use the one that wrote the file");
         }
         return elements(header.get("collections"), 1).stream()

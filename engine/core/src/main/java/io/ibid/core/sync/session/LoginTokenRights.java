@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The session of a new token has a grace period, in which only a loss ends it. If changes outpace the device, the session
  * is <i>narrowing</i>: it spends that period without the values that were lost, even if they return. Loop only.
  */
-final class TokenRights implements SetGate.Policy {
+final class LoginTokenRights implements SetGate.Policy {
     /** A device exchanges its token at most once a second, so the first step of the grace period delays no share. */
     private static final long GRACE_STEP_MS = 500;
 
@@ -64,7 +64,7 @@ final class TokenRights implements SetGate.Policy {
         }
     }
 
-    TokenRights(Session session, Timers timers, Membership membership, RemotePeer peer, FilledSets initial) {
+    LoginTokenRights(Session session, Timers timers, Membership membership, RemotePeer peer, FilledSets initial) {
         this.session = session;
         this.timers = timers;
         this.membership = membership;

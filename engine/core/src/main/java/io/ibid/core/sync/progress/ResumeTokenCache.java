@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * not written at once. The cache is bounded: the least recently updated store falls back to its token on disk. Loop
  * only.
  */
-public final class TokenCache {
+public final class ResumeTokenCache {
     private final Map<StoreId, Entry> byStore = new LinkedHashMap<>();
 
     /** For each query, the number of tokens in which it is complete. */

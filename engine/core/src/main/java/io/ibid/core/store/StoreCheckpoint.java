@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Blobs arrive without a commit, so the snapshot of the newest commit may lack some. Their rows therefore come from
  * a second, later snapshot.
  */
-public final class Checkpoint {
+public final class StoreCheckpoint {
     /** A location marker that matches no folder. */
     static final String RESTORED = "restored";
 
@@ -60,7 +60,7 @@ public final class Checkpoint {
      * @param tables a durable state between two commits
      * @param contents the same state or any later one
      */
-    public Checkpoint(Snapshot tables, Snapshot contents) {
+    public StoreCheckpoint(Snapshot tables, Snapshot contents) {
         this.tables = tables;
         this.contents = contents;
         this.commit = Metadata.head(tables).commit();
