@@ -9,6 +9,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -165,7 +167,11 @@ final class TempDatabaseExtension implements BeforeAllCallback, BeforeEachCallba
             if (in == null) {
                 throw new NoSuchFileException(file);
             }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "");
+            ByteBuffer bytes = ByteBuffer.wrap(in.readAllBytes());
+            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString().replaceFirst("^\uFEFF", "");
+        } catch (CharacterCodingException e) {
+            throw new ExtensionConfigurationException(
+                    "@TempDatabase cannot read its " + attribute + "; save " + file + " as UTF-8", e);
         } catch (IOException e) {
             throw new ExtensionConfigurationException(
                     "@TempDatabase cannot read its " + attribute + " (" + e

@@ -97,18 +97,22 @@ final class TempDatabaseTest {
         void absent_file(@TempDatabase(schemaFile = "classpath:absent.dql") Ditto ditto) {}
 
         @Test
+        void other_encoding(@TempDatabase(schemaFile = "classpath:io/ibid/junit/TempDatabase.class") Ditto ditto) {}
+
+        @Test
         void invalid_schema(@TempDatabase(schema = "COLLECTION notes (text STRNG)") Ditto ditto) {}
     }
 
     @Test
     void a_mistake_is_named() {
         assertThat(failures(Mistakes.class))
-                .hasSize(5)
+                .hasSize(6)
                 .asString()
                 .contains(
                         "not java.lang.String",
                         "both schema and schemaFile",
                         "classpath:absent.dql",
+                        "as UTF-8",
                         "STRNG",
                         "write schemaFile");
     }

@@ -11,6 +11,8 @@ import io.ibid.DittoFactory;
 import io.ibid.transports.DittoTransportConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -89,7 +91,10 @@ final class ConfiguredDatabase {
 
     private static String text(Resource schema) {
         try {
-            return schema.getContentAsString(StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "");
+            ByteBuffer bytes = ByteBuffer.wrap(schema.getContentAsByteArray());
+            return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString().replaceFirst("^\uFEFF", "");
+        } catch (CharacterCodingException e) {
+            throw new UncheckedIOException("ibid.schema cannot be read from " + schema + "; save it as UTF-8", e);
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "ibid.schema cannot be read from " + schema + "; write classpath:NAME or file:PATH", e);

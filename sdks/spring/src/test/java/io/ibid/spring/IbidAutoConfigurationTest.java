@@ -15,6 +15,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -148,6 +149,13 @@ final class IbidAutoConfigurationTest {
         app.run(context -> assertThat(called).succeedsWithin(Wait.LIMIT));
         app.withPropertyValues("ibid.login.token=t")
                 .run(context -> assertThat(context).getFailure().hasMessageContaining("would log in"));
+    }
+
+    @Test
+    void a_schema_that_is_not_utf8_stops_the_start() throws IOException {
+        Path schema = Files.writeString(folder.resolve("saved.dql"), "-- Genève", StandardCharsets.ISO_8859_1);
+        app("schema=" + schema.toUri())
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("save it as UTF-8"));
     }
 
     @Test
