@@ -252,7 +252,7 @@ final class BackupCredentialsTest {
                 .contains(
                         "demo: restored the API key ann (admin",
                         "other: restored the API key ben",
-                        "generated operator key");
+                        "generated operator key. If you have no copy");
         assertThat(List.of(status(admin), status(login), status(firstOperator))).containsOnly(200);
         assertThat(((PeerCredential) logIn().certified()).discoverySecret())
                 .isNotNull()

@@ -58,7 +58,7 @@ public final class ServerChoice {
         if (target == null) {
             throw CommandFailure.usage("this command needs a running server or peer; pass --url URL");
         }
-        return new ApiClient(target, database, apiKey == null ? System.getenv("IBID_API_KEY") : apiKey, trustedCa())
+        return new ApiClient(target, database, apiKey == null ? variable("IBID_API_KEY") : apiKey, trustedCa())
                 .requiringSupportedRelease();
     }
 

@@ -85,7 +85,7 @@ final class SpanCopy implements ArchivedSpan {
             throw new IbidException(
                     ErrorCode.IO_NOT_FOUND,
                     "cannot find the " + bound + " of the span in the database "
-                            + branch.files().id() + ": " + location.shortfall());
+                            + branch.files().id() + ": " + location.shortfall() + ". Give a span within the archive");
         }
         return location.restorable();
     }

@@ -78,7 +78,8 @@ public final class InputFile implements AutoCloseable {
         this.sample = new String(start, encoding).replaceFirst("^\uFEFF", "");
         if (given == null) {
             TextEncoding.warning(name.toString(), encoding, sample)
-                    .ifPresent(guess -> warnings.add(guess + "; if that is wrong, give --encoding, such as macintosh"));
+                    .ifPresent(guess -> warnings.add(
+                            guess + "; if that is wrong, give --encoding, such as macintosh or windows-1252"));
         }
     }
 
