@@ -111,7 +111,7 @@ final class JvmHost implements EngineHost {
     }
 
     @Override
-    public LogUploads.@Nullable Archive logArchive() {
+    public LogUploads.@Nullable LogArchive logArchive() {
         return LogRouter.INSTANCE.isKept() ? LogRouter.INSTANCE::export : null;
     }
 
