@@ -149,7 +149,7 @@ final class AdministrationCommandsTest {
     }
 
     @Test
-    void a_feed_is_created_listed_updated_and_deleted() {
+    void the_feeds_command_manages_a_feed() {
         // Nothing is written to the collection, so the webhook is never called.
         Result created = run(
                 KEY,
@@ -188,7 +188,7 @@ final class AdministrationCommandsTest {
     }
 
     @Test
-    void revocations_are_created_and_listed() {
+    void a_revocation_takes_a_user_a_peer_key_or_a_filter() {
         assertThat(run(KEY, "revocations", "create", "--user", "o'neil", "--reason", "lost")
                         .code())
                 .isZero();

@@ -40,7 +40,7 @@ final class ArchiveCommandsTest {
             restore --archive @a --until 2026-03-02T09:30      | expected a time with a zone
             restore --archive @a --until 2026-03-02T10:30+01:00 | it is no archive
             """)
-    void a_mistake_is_named_and_creates_nothing(String line, String message) {
+    void a_mistake_is_refused_before_anything_is_created(String line, String message) {
         String[] words = Stream.of((line + " --data @data").split(" "))
                 .map(word ->
                         word.startsWith("@") ? root.resolve(word.substring(1)).toString() : word)

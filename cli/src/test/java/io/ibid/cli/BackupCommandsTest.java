@@ -343,7 +343,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void a_backup_that_fails_names_the_cause_and_leaves_the_existing_file_alone() throws IOException {
+    void a_failed_backup_leaves_the_existing_file_alone() throws IOException {
         Path file = folder.resolve("out/nightly");
         Files.createDirectory(file.getParent());
         byte[] good;

@@ -61,7 +61,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void flags_win_over_the_environment_and_the_environment_over_the_file() throws IOException {
+    void a_flag_beats_a_variable_which_beats_the_file() throws IOException {
         environment.put(
                 "IBID_CONFIG", write("a.yaml", "data: d\ndatabase: file\nhttp: file:1\npeer: file:2\ntls: true\n"));
         environment.putAll(Map.of("IBID_HTTP", "variable:1", "IBID_DATABASE", "variable", "IBID_PEER", ""));
@@ -90,7 +90,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void system_parameters_are_merged_by_name_and_yield_to_their_variables() throws IOException {
+    void system_parameters_are_merged_by_name() throws IOException {
         String file = write("a.yaml", """
                 data: d
                 parameter:
@@ -213,7 +213,7 @@ class ConfigurationTest {
             ---;api-key: SECRET                   | line 2: invalid YAML: the file must hold a single document
             """)
     @Tag("slow")
-    void a_mistake_is_refused_with_its_line_and_without_the_secret(String lines, String expected) throws IOException {
+    void a_mistake_is_refused_with_its_line(String lines, String expected) throws IOException {
         String file = write("a.yaml", "data: d\n" + lines.replace(';', '\n').replace("SECRET", SECRET));
         assertThat(rejection("peer", "--config", file))
                 .startsWith("error: a.yaml, " + expected)

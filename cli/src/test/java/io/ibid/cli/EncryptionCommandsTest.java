@@ -119,7 +119,7 @@ final class EncryptionCommandsTest {
     }
 
     @Test
-    void a_servers_folder_is_encrypted_rotated_backed_up_and_decrypted() throws IOException {
+    void a_servers_data_survives_each_change_of_encryption() throws IOException {
         try (Served plain = new Served("data", null)) {
             ok("databases create shop" + plain.at());
             ok("keys create " + SECRET + " --role read" + plain.at());

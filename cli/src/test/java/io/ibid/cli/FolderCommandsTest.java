@@ -140,7 +140,7 @@ class FolderCommandsTest {
     }
 
     @Test
-    void a_collection_that_never_was_is_not_exported_and_an_empty_one_is() throws IOException {
+    void an_export_tells_an_unknown_collection_from_an_empty_one() throws IOException {
         run("dql", "INSERT INTO cars DOCUMENTS ({'_id': 1})");
         run("dql", "DELETE FROM cars");
         Path copy = folder.resolve("copy.json");
@@ -153,7 +153,7 @@ class FolderCommandsTest {
     }
 
     @Test
-    void a_table_is_imported_and_exported() throws IOException {
+    void a_csv_table_survives_a_round_trip() throws IOException {
         Path cars = folder.resolve("cars.csv");
         Files.writeString(cars, "_id,color,year\n1,red,1999\n2,\"a \"\"blue\"\" one\",\n");
         assertThat(run("import", cars.toString(), "--types", "--collection", "cars")
@@ -210,7 +210,7 @@ class FolderCommandsTest {
     }
 
     @Test
-    void a_line_that_is_no_json_is_named_and_no_database_is_made() throws IOException {
+    void invalid_json_is_refused_before_a_database_is_made() throws IOException {
         Path cars = folder.resolve("cars.jsonl");
         Files.writeString(cars, "{\"_id\":1}\n{\"_id\":2\n");
         Ended ended = run("import", cars.toString(), "--collection", "cars");

@@ -72,7 +72,7 @@ class NewCommandTest {
     }
 
     @Test
-    void the_app_has_its_sdk_and_real_shared_files_but_no_leftovers() throws IOException {
+    void the_app_gets_only_the_files_that_it_needs() throws IOException {
         for (String leftover : List.of("ditto-ann/data", "src/key.pem", "src/local.txt", "vendor/old.whl")) {
             write("ibid/examples/wheel/" + leftover, "");
         }
@@ -138,7 +138,7 @@ class NewCommandTest {
     @CsvSource(
             quoteCharacter = '"',
             value = {"a/b/My App, my-app", "Ann's $1 <100%>, ann-s-1-100", "_, ibid-tasks", "x/../.todo/, todo"})
-    void any_folder_gives_a_plain_name_and_commands_that_a_shell_accepts(String folder, String name) throws Exception {
+    void the_printed_commands_suit_any_folder_name(String folder, String name) throws Exception {
         String printed = create(folder, "wheel").output();
 
         String cd = printed.lines()

@@ -34,7 +34,7 @@ final class RefusedCommandTest {
     private Path root;
 
     @Test
-    void an_operator_reads_accepts_and_dismisses_refused_work() {
+    void an_operator_decides_which_refused_work_is_applied() {
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(root.resolve("server/demo"), "demo"));
                 OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(root.resolve("device/demo"), "demo"));
                 Server server = Server.start(database, new ServerOptions("127.0.0.1", 0).operatorKey(API_KEY))) {

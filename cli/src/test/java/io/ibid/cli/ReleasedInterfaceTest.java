@@ -51,7 +51,7 @@ class ReleasedInterfaceTest {
 
     @ParameterizedTest
     @FieldSource("RELEASES")
-    void every_released_setting_is_shown_and_accepts_its_released_default(String release) throws IOException {
+    void every_released_setting_accepts_its_released_default(String release) throws IOException {
         Value.Struct released = (Value.Struct) Json.parse(resource("settings-" + release + ".json"));
         assertThat(released.size()).isGreaterThan(50);
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "settings"))) {

@@ -96,7 +96,7 @@ final class SchemaCommandTest {
     }
 
     @Test
-    void a_proposal_has_the_stored_types_and_fits_its_documents() throws IOException {
+    void a_proposal_has_the_stored_types() throws IOException {
         execute("""
                 INSERT INTO COLLECTION work (minutes COUNTER, balance PN_COUNTER, spot REGISTER, items LIST (photo ATTACHMENT)) DOCUMENTS
                 ({'_id': {'job': 'a'}, 'minutes': 3, 'balance': 1.5, 'spot': {'x': 1}, 'price': 1, 'code': 'a', 'tags': ['a'],
@@ -136,7 +136,7 @@ final class SchemaCommandTest {
     }
 
     @Test
-    void a_proposal_from_random_data_parses_and_hides_nothing() throws IOException {
+    void a_proposal_from_random_data_fits_that_data() throws IOException {
         Random random = new Random(1);
         for (int i = 0; i < 40; i++) {
             insert(
@@ -199,7 +199,7 @@ final class SchemaCommandTest {
     }
 
     @Test
-    void check_names_each_misfit_and_changes_nothing() throws IOException {
+    void check_names_each_misfit() throws IOException {
         execute("""
                 INSERT INTO work DOCUMENTS ({'_id': 1, 'stauts': 'done'}), ({'_id': 2, 'status': 7, 'minutes': 2.5}),
                   ({'_id': 3, 'status': 'lost', 'minutes': 5, 'items': {'a': {'at': [0, 1], 'value': {'ok': 1}}, 'b': 1}})""");
@@ -234,7 +234,7 @@ final class SchemaCommandTest {
     }
 
     @Test
-    void an_admin_sets_the_schema_and_a_reader_sees_only_its_own_collections() throws IOException {
+    void a_keys_rights_limit_its_access_to_the_schema() throws IOException {
         served("schema", "propose").assertFailure(1, "has no documents");
         served("schema", "set").assertFailure(2, "name the file");
         served("schema", "set", file(WORK), "--collection=work").assertFailure(2, "propose and check");

@@ -44,7 +44,7 @@ final class StoreChoiceTest {
     }
 
     @Test
-    void the_variable_chooses_the_store_and_the_folder_keeps_it() {
+    void a_folder_keeps_the_store_that_the_variable_chose() {
         Path device = root.resolve("device");
         Path server = root.resolve("server");
         OpenDatabase.open(DatabaseOptions.peer(device, "demo").under(Map.of("IBID_STORE", "rocksdb")))

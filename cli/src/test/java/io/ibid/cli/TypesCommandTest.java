@@ -94,7 +94,7 @@ final class TypesCommandTest {
     }
 
     @Test
-    void the_records_compile_for_java_17_and_lose_nothing_in_the_sdk() throws Exception {
+    void the_generated_records_lose_nothing_in_the_sdk() throws Exception {
         String schema = Files.readString(SHAPES) + wide("widest_record", 124) + wide("wide", 300);
         try (URLClassLoader app = compile(schema);
                 Ditto ditto = DittoFactory.create(new DittoConfig.Builder("types")

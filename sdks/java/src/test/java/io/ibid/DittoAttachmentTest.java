@@ -141,7 +141,7 @@ class DittoAttachmentTest {
     }
 
     @Test
-    void the_document_holds_the_token_and_the_blob_is_found_by_it() throws Exception {
+    void the_token_in_a_document_fetches_its_blob() throws Exception {
         Ditto ditto = open("one");
         byte[] photo = bytes(300_000);
         try (DittoAttachment attachment =
@@ -402,7 +402,7 @@ class DittoAttachmentTest {
 
     @Test
     @Tag("slow")
-    void a_damaged_file_fails_every_read_and_the_next_fetch_replaces_it() throws Exception {
+    void a_damaged_blob_fails_reads_until_it_is_fetched_again() throws Exception {
         Ditto[] peers = pair();
         peers[1].sync.start();
         byte[] bytes = bytes(400_000);

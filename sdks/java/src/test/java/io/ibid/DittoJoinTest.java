@@ -63,7 +63,7 @@ class DittoJoinTest {
     }
 
     @Test
-    void a_join_reads_by_an_index_and_is_refused_without() throws Exception {
+    void a_join_needs_an_index() throws Exception {
         assertThatThrownBy(() -> query(JOIN)).hasMessageContaining("Joining to \"o\" disallowed");
         assertThatThrownBy(() -> ditto.store.registerObserver(JOIN, result -> {}))
                 .hasMessageContaining("Joining to \"o\" disallowed");

@@ -171,7 +171,7 @@ class DittoObserverTest {
     }
 
     @Test
-    void a_listener_that_blocks_delays_no_other_and_close_does_not_wait_for_it() throws Exception {
+    void a_listener_that_blocks_delays_nothing_else() throws Exception {
         CountDownLatch entered = new CountDownLatch(4);
         CountDownLatch never = new CountDownLatch(1);
         for (int i = 0; i < 4; i++) {

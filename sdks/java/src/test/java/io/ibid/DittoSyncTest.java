@@ -57,7 +57,7 @@ class DittoSyncTest {
     }
 
     @Test
-    void a_subscriber_receives_what_it_wants_and_nothing_else() throws Exception {
+    void a_subscriber_receives_only_matching_documents() throws Exception {
         BlockingQueue<List<Object>> seen = new LinkedBlockingQueue<>();
         receiver.store.registerObserver(
                 "SELECT _id FROM cars ORDER BY _id",
@@ -95,7 +95,7 @@ class DittoSyncTest {
     }
 
     @Test
-    void a_closed_subscription_is_off_the_list_and_keeps_what_arrived() throws Exception {
+    void closing_a_subscription_keeps_what_arrived() throws Exception {
         DittoSyncSubscription subscription = receiver.sync.registerSubscription("SELECT * FROM cars");
         assertThat(receiver.sync.subscriptions).containsExactly(subscription);
         sender.sync.start();

@@ -224,7 +224,7 @@ class DittoTest {
     }
 
     @Test
-    void a_directory_is_open_once_and_keeps_its_documents() {
+    void a_directory_is_open_in_one_instance_at_a_time() {
         ditto.store.execute("INSERT INTO cars DOCUMENTS ({'_id':'1'})").close();
         assertThatThrownBy(() -> DittoFactory.create(config().build()))
                 .isInstanceOfSatisfying(

@@ -186,7 +186,7 @@ final class EncryptionTest {
     }
 
     @Test
-    void an_existing_folder_is_encrypted_and_its_key_rotated() throws IOException {
+    void changing_the_key_of_a_folder_keeps_its_data() throws IOException {
         DittoFactory.changeEncryptionKey(config(folder(), 0), key(1));
         assertThat(folder()).doesNotExist();
         String photo = create(0);
@@ -258,7 +258,7 @@ final class EncryptionTest {
     }
 
     @Test
-    void a_salvage_leaks_nothing_and_keeps_the_intact_lines_of_a_log() throws IOException {
+    void a_salvage_leaks_no_plaintext() throws IOException {
         String photo = create(1);
         changeByteOf("ibid.log");
         assertThatThrownBy(() -> KeyChange.decrypt(options(folder(), 1)))

@@ -30,7 +30,7 @@ class ExampleTest {
 
     @Test
     @Tag("slow")
-    void the_app_sends_its_car_and_prints_that_of_another_device() throws Exception {
+    void the_app_exchanges_cars_with_another_device() throws Exception {
         String key = sharedKey();
         int port = FreePort.choose();
         Path source = Files.writeString(directory.resolve("App.java"), program());

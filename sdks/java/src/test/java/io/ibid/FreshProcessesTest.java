@@ -32,7 +32,7 @@ class FreshProcessesTest {
 
     @Test
     @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void every_fresh_jvm_opens_a_database_and_writes_to_it() throws Exception {
+    void every_fresh_jvm_can_write_to_a_new_database() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, AT_A_TIME, InetAddress.getLoopbackAddress());
                 ExecutorService starters = Executors.newFixedThreadPool(AT_A_TIME)) {
             List<Future<String>> runs = new ArrayList<>();

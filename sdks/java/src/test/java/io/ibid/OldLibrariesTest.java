@@ -24,7 +24,7 @@ class OldLibrariesTest {
     }
 
     @Test
-    void an_older_jackson_converts_what_it_can_and_is_named_otherwise() throws Exception {
+    void an_older_jackson_is_named_when_a_conversion_fails() throws Exception {
         assertThat(run("2.13.5", "2.0.0"))
                 .contains("map: 1", "texts: true", "numbers: Ibid needs Jackson 2.15", "jackson-databind 2.13.5");
     }

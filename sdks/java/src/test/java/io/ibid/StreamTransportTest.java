@@ -105,7 +105,7 @@ class StreamTransportTest {
     }
 
     @Test
-    void a_pair_leaves_the_line_for_tcp_and_returns_to_it() throws Exception {
+    void a_pair_uses_the_line_only_when_tcp_is_unavailable() throws Exception {
         int port = FreePort.choose();
         Ditto left = start("left", KEY, cable::left);
         Ditto right = start("right", KEY, cable::right);

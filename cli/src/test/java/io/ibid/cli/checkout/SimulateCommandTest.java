@@ -36,7 +36,7 @@ class SimulateCommandTest {
 
     @Test
     @Tag("slow")
-    void a_broken_rule_is_noticed_and_the_seed_is_told() {
+    void a_broken_rule_is_reported_with_its_seed() {
         assertThat(run("simulate", "--seeds", "1..100", "--break", "unit-in-two-commits"))
                 .isEqualTo(1);
         assertThat(err.toString()).startsWith("error: seed ").contains("repeat it with ./ibid simulate --seed ");
@@ -79,7 +79,7 @@ class SimulateCommandTest {
 
     @Test
     @Tag("slow")
-    void a_cluster_passes_with_fencing_and_fails_without() {
+    void a_cluster_passes_only_with_fencing() {
         assertThat(run("simulate", "--seed", "2", "--cluster")).isZero();
         assertThat(out.toString()).containsPattern("^seed 2: \\d+ terms, .*: no violations");
         assertThat(run("simulate", "--break", "ignore-deposing-claim")).isEqualTo(1);
@@ -88,7 +88,7 @@ class SimulateCommandTest {
 
     @Test
     @Tag("long")
-    void teams_pass_with_the_gate_and_fail_without() {
+    void teams_pass_only_with_the_gate() {
         assertThat(run("simulate", "--seed", "2", "--teams")).isZero();
         assertThat(out.toString())
                 .containsPattern("^seed 2: checked .*: no violations")

@@ -23,7 +23,7 @@ class CabinTest {
     }
 
     @Test
-    void an_order_crosses_three_radio_links_and_a_move_cuts_one(@TempDir Path folder) {
+    void the_cabin_syncs_over_radio_links_within_range(@TempDir Path folder) {
         String key = DemoServer.newApiKey();
         try (Cabin cabin = new Cabin(folder.resolve("cabin"), SimulatedAir.Physics.FAST);
                 ApiClient api =

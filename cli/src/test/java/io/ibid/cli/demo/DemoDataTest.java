@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class DemoDataTest {
 
     @Test
-    void it_has_the_bytes_that_its_origin_names_and_a_licence() throws Exception {
+    void the_data_matches_its_stated_origin() throws Exception {
         String sum =
                 HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes("web-features.jsonl.gz")));
         assertThat(text("web-features.ORIGIN.md"))

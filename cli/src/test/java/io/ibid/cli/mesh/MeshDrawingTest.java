@@ -29,7 +29,7 @@ class MeshDrawingTest {
     }
 
     @Test
-    void the_tree_has_the_shortest_paths_and_names_the_other_links() {
+    void the_tree_follows_the_shortest_paths() {
         List<String> lines = shop("till-3").lines(100, 100);
         assertThat(lines.getFirst()).isEqualTo("4 devices and 1 server in the mesh, 5 links; 1 more offline");
         assertThat(lines.subList(3, lines.size()))
@@ -43,7 +43,7 @@ class MeshDrawingTest {
     }
 
     @Test
-    void a_hostile_name_keeps_to_its_line_and_to_the_width() {
+    void a_hostile_name_cannot_break_the_layout() {
         List<String> lines =
                 shop("\\u001b]0;title\\u0007\\n\\u202e" + "店".repeat(500)).lines(70, 100);
         assertThat(lines).hasSize(8).allSatisfy(line -> {

@@ -43,7 +43,7 @@ final class EncryptionKeyFileTest {
     }
 
     @Test
-    void anything_else_is_rejected_and_not_quoted() {
+    void a_malformed_key_is_rejected_without_being_quoted() {
         for (String text : List.of(
                 "",
                 HEX.substring(1),

@@ -110,7 +110,7 @@ class TablePagesTest {
     }
 
     @Test
-    void in_a_pipe_nothing_is_cut_and_one_long_cell_does_not_widen_its_column() {
+    void a_long_cell_in_a_pipe_overflows_its_column() {
         String large = "x".repeat(5_000);
         String shown = print(Integer.MAX_VALUE, "{\"a\":\"" + large + "\",\"b\":1}", "{\"a\":\"y\",\"b\":2}");
         assertThat(shown.lines()).contains(large + "  1", "y  2");

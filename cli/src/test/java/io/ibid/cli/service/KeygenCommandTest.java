@@ -25,7 +25,7 @@ class KeygenCommandTest {
     }
 
     @Test
-    void each_key_is_new_valid_and_readable_by_its_owner_alone() throws IOException {
+    void keygen_writes_a_new_key_for_its_owner_alone() throws IOException {
         Path first = folder.resolve("first.pem");
         Path second = folder.resolve("second.pem");
         assertThat(run("keygen", first.toString())).isZero();

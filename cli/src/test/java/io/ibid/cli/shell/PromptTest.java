@@ -62,7 +62,7 @@ class PromptTest {
     }
 
     @Test
-    void a_statement_that_is_whole_runs_and_ctrl_d_leaves() throws Exception {
+    void a_complete_statement_runs_without_a_semicolon() throws Exception {
         try (Typist typist = sit("xterm-256color", 80)) {
             typist.enter("SELECT make, engine.kw FROM cars ORDER BY _id");
             assertThat(typist.shown()).contains("""
@@ -110,7 +110,7 @@ class PromptTest {
     }
 
     @Test
-    void an_error_shows_its_place_and_ends_nothing() throws Exception {
+    void the_prompt_survives_a_syntax_error() throws Exception {
         try (Typist typist = sit("xterm-256color", 100)) {
             typist.enter("SELECT * FORM cars");
             assertThat(typist.shown()).contains("""
@@ -191,7 +191,7 @@ class PromptTest {
 
     @Test
     @Tag("slow")
-    void what_was_entered_is_there_the_next_time_and_only_for_its_owner() throws Exception {
+    void the_history_is_kept_in_a_private_file() throws Exception {
         try (Typist typist = sit("xterm-256color", 80)) {
             typist.enter("SELECT 'remember me' AS x");
             typist.press(CTRL_D);

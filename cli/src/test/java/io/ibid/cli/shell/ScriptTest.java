@@ -119,7 +119,7 @@ class ScriptTest {
     }
 
     @Test
-    void parameters_are_set_listed_and_forgotten() {
+    void dot_commands_manage_the_parameters_of_statements() {
         String input = """
                 .set id "c1"
                 .set :car {"_id": "c1", "n": 5}
@@ -145,7 +145,7 @@ class ScriptTest {
     }
 
     @Test
-    void a_file_goes_in_and_comes_out_again() throws IOException {
+    void an_export_returns_the_imported_documents() throws IOException {
         Path cars = Files.writeString(folder.resolve("my cars.json"), "[{\"_id\":1},{\"_id\":2,\"a\":{\"b\":true}}]");
         Path copy = folder.resolve("copy.jsonl");
         String input =
@@ -186,7 +186,7 @@ class ScriptTest {
     }
 
     @Test
-    void only_a_query_is_watched_and_nothing_is_written_to_find_out() {
+    void watch_refuses_a_mutation_without_running_it() {
         assertThat(run(OutputFormat.TABLE, ".watch INSERT INTO c DOCUMENTS ({'_id': 1})\n"))
                 .isEqualTo(1);
         assertThat(err.toString()).isEqualTo("error: only a SELECT can be watched\n");

@@ -202,7 +202,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void every_module_has_rules_and_holds_only_its_own_packages() throws IOException {
+    void every_module_holds_only_its_own_packages() throws IOException {
         List<String> folders = MODULES.stream().map(Module::folder).toList();
         assertThat(Checkout.modules().stream()
                         .map(Path::toString)

@@ -14,7 +14,7 @@ import org.objectweb.asm.Type;
 
 class RelocationTest {
     @Test
-    void the_copy_runs_without_the_library_and_a_second_run_changes_no_file(@TempDir Path folder) throws Exception {
+    void the_copy_runs_without_the_library(@TempDir Path folder) throws Exception {
         String[] arguments = {folder.toString(), Type.class.getName(), "moved"};
         Relocation.main(arguments);
         try (URLClassLoader loader =

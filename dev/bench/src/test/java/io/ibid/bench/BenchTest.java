@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class BenchTest {
 
     @Test
-    void a_suite_means_all_of_its_rows_and_a_row_only_itself() {
+    void a_name_selects_a_whole_suite_or_a_single_row() {
         assertThat(Bench.named(List.of("store")).stream().map(Benchmark::name))
                 .contains(
                         "store/insert-100",

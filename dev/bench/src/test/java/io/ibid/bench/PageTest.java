@@ -45,7 +45,7 @@ final class PageTest {
     }
 
     @Test
-    void a_failed_benchmark_keeps_no_older_figure_and_loses_no_other_row() throws IOException, InterruptedException {
+    void a_failed_benchmark_loses_only_its_own_figures() throws IOException, InterruptedException {
         Path page = Files.writeString(folder.resolve("page.md"), OLD);
         Benchmark broken = new Fixed("a/broken", () -> {
             throw new IllegalStateException("no disk");

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class RoundsTest {
 
     @Test
-    void sides_take_turns_and_the_first_one_rotates() throws IOException, InterruptedException {
+    void the_order_of_the_sides_rotates_each_round() throws IOException, InterruptedException {
         List<String> turns = new ArrayList<>();
         Rounds.take(2, 1, Better.LOWER, List.of(side("a", turns), side("b", turns)), 0);
         assertThat(turns).containsExactly("a", "b", "b", "a", "a", "b", "b", "a");

@@ -23,7 +23,7 @@ final class SpeedChartTest {
     }
 
     @Test
-    void bars_are_in_proportion_and_a_missing_figure_has_none(@TempDir Path docs) throws IOException {
+    void bars_are_in_proportion_to_their_figures(@TempDir Path docs) throws IOException {
         for (String name : List.of("performance.md", "performance-native.md")) {
             Files.copy(DOCS.resolve(name), docs.resolve(name));
         }

@@ -225,7 +225,7 @@ class ArchiveTest {
     }
 
     @Test
-    void the_manual_is_complete_and_its_links_lead_to_files_of_the_archive() throws IOException {
+    void the_archive_holds_a_self_contained_manual() throws IOException {
         assertThat(files(archive.home().resolve("docs"))).isEqualTo(files(Project.ROOT.resolve("docs")));
         assertThat(archive.home().resolve("README.md"))
                 .content()
@@ -277,7 +277,7 @@ class ArchiveTest {
     }
 
     @Test
-    void each_of_our_jars_has_the_licence_and_no_class_that_an_app_could_have_too() throws IOException {
+    void our_jars_hold_no_class_that_an_app_could_have_too() throws IOException {
         assertThat(archive.jars())
                 .filteredOn(jar -> name(jar).startsWith("ibid-"))
                 .isNotEmpty()

@@ -97,7 +97,7 @@ class FreshCloneTest {
     }
 
     @Test
-    void the_bom_manages_every_library_and_nothing_else() throws IOException {
+    void the_bom_manages_exactly_our_libraries() throws IOException {
         Path group = repository.resolve("io/ibid");
         String bom = Files.readString(group.resolve("ibid-bom/%1$s/ibid-bom-%1$s.pom".formatted(Project.VERSION)));
         assertThat(bom).doesNotContain("<parent>").doesNotContainPattern("<groupId>(?!io.ibid<)");

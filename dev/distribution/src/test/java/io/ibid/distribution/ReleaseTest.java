@@ -65,7 +65,7 @@ class ReleaseTest {
     }
 
     @Test
-    void the_sbom_has_every_jar_of_the_archive_and_no_library_of_the_tests() throws Exception {
+    void the_sbom_lists_the_shipped_libraries() throws Exception {
         JsonNode sbom = new ObjectMapper()
                 .readTree(release.resolve(Archive.NAME + ".cdx.json").toFile());
         assertThat(sbom.get("components"))
@@ -114,7 +114,7 @@ class ReleaseTest {
 
     @ParameterizedTest
     @CsvSource({"react", "vue", "svelte"})
-    void a_web_template_installs_and_builds(String template) throws Exception {
+    void an_app_from_a_web_template_builds(String template) throws Exception {
         Path node = Programs.requireNode();
         Path app = folder.resolve("todo");
         new Command(

@@ -74,7 +74,7 @@ class TemplatesTest {
     }
 
     @Test
-    void the_java_app_works_offline_and_shows_refused_work_until_it_is_discarded() throws Exception {
+    void the_java_app_shows_the_state_of_its_offline_work() throws Exception {
         Path app = folder.resolve("my app");
         archive.ibid(folder, "new", app, "--template", stubRelease(EXAMPLES.resolve("java")))
                 .output();

@@ -28,7 +28,7 @@ class ArbitraryCheckpointsTest extends SessionFixture {
     private int reportedCheckpoints;
 
     @Test
-    void the_sender_fails_no_assertion_and_sends_only_valid_frames() {
+    void the_sender_tolerates_arbitrary_checkpoints() {
         lab = Lab.distantWithSmallChunks();
         server = lab.peer(true);
         lab.start(server, List.of());

@@ -50,7 +50,7 @@ class AttachmentTest {
     }
 
     @Test
-    void a_local_attachment_is_fetched_at_once_and_without_progress() {
+    void a_local_attachment_is_fetched_at_once() {
         SimulatedPeer peer = scenario.peer();
         Blob content = scenario.share(peer, PHOTO);
         AttachmentLab.Watched fetch = scenario.fetch(peer, content);
@@ -85,7 +85,7 @@ class AttachmentTest {
     }
 
     @Test
-    void it_comes_over_four_hops_and_those_between_keep_it() {
+    void each_relay_of_an_attachment_keeps_a_copy() {
         List<SimulatedPeer> chain = new ArrayList<>();
         chain.add(scenario.peer());
         for (int i = 0; i < 4; i++) {
@@ -103,7 +103,7 @@ class AttachmentTest {
     }
 
     @Test
-    void two_sources_share_the_work_and_nothing_is_sent_twice() {
+    void two_sources_share_the_work() {
         SimulatedPeer first = scenario.peer();
         SimulatedPeer second = scenario.peer(first);
         byte[] video = bytes(60 * CHUNK);
@@ -170,7 +170,7 @@ class AttachmentTest {
     }
 
     @Test
-    void a_lying_source_costs_what_it_was_asked_for_and_is_named() {
+    void a_lying_source_is_detected_within_two_windows() {
         SimulatedPeer honest = scenario.peer();
         SimulatedPeer liar = scenario.peer(honest);
         scenario.lies(liar);
@@ -192,7 +192,7 @@ class AttachmentTest {
 
     @Test
     @Tag("slow")
-    void cut_links_cost_little_and_the_transfer_resumes() {
+    void a_transfer_resumes_cheaply_after_cut_links() {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);
         byte[] video = bytes(200 * CHUNK);
@@ -360,7 +360,7 @@ class AttachmentTest {
     }
 
     @Test
-    void a_full_disk_fails_an_upload_and_leaves_nothing_behind() {
+    void an_upload_to_a_full_disk_leaves_nothing_behind() {
         SimulatedPeer peer = scenario.peer();
         peer.blobs().fill(true);
         try (Upload upload = attachments(peer).upload()) {

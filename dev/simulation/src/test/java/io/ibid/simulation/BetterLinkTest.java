@@ -69,8 +69,7 @@ class BetterLinkTest extends SessionFixture {
 
     @ParameterizedTest
     @CsvSource({"true,true", "true,false", "false,true", "false,false"})
-    void a_pair_moves_to_the_better_link_within_a_backfill_and_back_when_it_fails(
-            boolean deviceDialsWorse, boolean deviceDialsBetter) {
+    void a_pair_uses_the_best_link_that_is_up(boolean deviceDialsWorse, boolean deviceDialsBetter) {
         Route worse = dial(deviceDialsWorse, LinkProfile.WEBSOCKET);
         lab.run(4_000);
         assertThat(Lab.knows(device, "cars", LAST_CAR)).isFalse();

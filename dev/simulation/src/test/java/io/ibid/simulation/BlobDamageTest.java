@@ -87,7 +87,7 @@ class BlobDamageTest {
 
     @ParameterizedTest
     @EnumSource(Damage.class)
-    void damaged_blobs_are_listed_and_hold_back_only_their_own_commits(Damage damage) {
+    void damaged_blobs_hold_back_only_their_own_commits(Damage damage) {
         damage.apply(till, photo);
         for (int i = 1; i < 6; i++) {
             damage.apply(till, fixture.photos.share(till, "p" + i, bytes(LENGTH + i)));
@@ -162,7 +162,7 @@ class BlobDamageTest {
     }
 
     @Test
-    void a_server_lists_a_damaged_blob_as_missing_and_fetches_it_again() {
+    void a_server_fetches_a_damaged_blob_again() {
         deliver();
         fixture.lab.run(60_000);
         damageAndRead(fixture.server);

@@ -351,7 +351,7 @@ class BlobDeliveryTest {
     }
 
     @Test
-    void the_next_user_cannot_read_the_photo_and_still_delivers_it() {
+    void the_next_user_delivers_a_photo_that_it_cannot_read() {
         Fixture fixture = new Fixture(Lab.slow(100_000));
         SimulatedPeer till = fixture.device(Shops.of("north"));
         Blob photo = leaveBehind(fixture, till, fixture.server, "north/1");

@@ -60,7 +60,7 @@ class BlobReceiptTest {
     }
 
     @Test
-    void a_blob_that_the_server_cannot_keep_is_listed_and_arrives_once_it_can() {
+    void a_blob_stays_undelivered_until_the_server_can_keep_it() {
         fixture.server.blobs().keepFiles(false);
         Blob photo = startUpload(300_000);
         assertThat(undelivered(till)).extracting(Undelivered::reason).containsExactly("attachmentTooBig");

@@ -209,7 +209,7 @@ class BreakingLinkTest extends SessionFixture {
 
     @ParameterizedTest
     @EnumSource
-    void the_nightly_eviction_delays_nothing_and_is_reported_once(Link kind) {
+    void the_nightly_eviction_delays_nothing(Link kind) {
         start(kind, MENU, OPEN_ORDERS);
         List<String> closed = insertOrders(device, DOCUMENTS, 0, 1);
         sync();

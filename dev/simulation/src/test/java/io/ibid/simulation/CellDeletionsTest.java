@@ -19,7 +19,7 @@ class CellDeletionsTest extends SessionFixture {
     private static final long DAY_MS = 24 * 3_600_000L;
 
     @Test
-    void a_cell_purges_its_own_tombstones_and_keeps_those_that_its_centre_lacks() {
+    void a_cell_keeps_only_tombstones_that_its_centre_lacks() {
         server = lab.peer(true);
         SimulatedPeer cell = lab.peer(true);
         cell.isRegional = true;

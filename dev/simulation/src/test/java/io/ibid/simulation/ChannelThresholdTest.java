@@ -107,7 +107,7 @@ class ChannelThresholdTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void remote_queries_are_answered_whole_and_a_huge_one_is_refused(int seed) {
+    void remote_queries_are_answered_whole_within_the_size_limit(int seed) {
         try (Tuning.Scope scope = install(Tuning.tiny(seed))) {
             Lab lab = new Lab();
             SimulatedPeer server = lab.peer(true);
@@ -228,7 +228,7 @@ class ChannelThresholdTest {
     }
 
     @Test
-    void the_list_of_missing_attachments_is_cut_off_and_their_count_is_not() {
+    void the_count_of_missing_attachments_ignores_the_list_limit() {
         Tuning tuning = Tuning.production()
                 .with(ChannelThreshold.ATTACHMENT_LISTED_ROWS, 2)
                 .with(ChannelThreshold.ATTACHMENT_LISTED_DOCUMENTS, 2);
@@ -250,7 +250,7 @@ class ChannelThresholdTest {
     }
 
     @Test
-    void requests_beyond_the_queue_are_declined_and_made_again() {
+    void requests_beyond_the_queue_are_retried() {
         try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_QUEUED_REQUESTS, 8)) {
             AttachmentLab fixture = new AttachmentLab();
             SimulatedPeer owner = fixture.peer();

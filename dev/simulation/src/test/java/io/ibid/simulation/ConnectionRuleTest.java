@@ -77,7 +77,7 @@ class ConnectionRuleTest {
     }
 
     @Test
-    void eight_peers_are_connected_within_seconds_and_then_stay_as_they_are() {
+    void eight_peers_form_a_stable_mesh_within_seconds() {
         List<SimulatedPeer> peers = mesh.peers(8, EVERYTHING);
         discoverEachOther(peers);
         lab.run(3_000);
@@ -113,7 +113,7 @@ class ConnectionRuleTest {
 
     @Test
     @Tag("slow")
-    void islands_form_and_merge_while_discovery_notices_nothing() {
+    void a_mesh_heals_a_partition_that_discovery_misses() {
         List<SimulatedPeer> peers = mesh.peers(10, EVERYTHING);
         discoverEachOther(peers);
         lab.run(SETTLE_MS);
@@ -137,7 +137,7 @@ class ConnectionRuleTest {
     @ParameterizedTest
     @Tag("slow")
     @ValueSource(ints = {1, 2, 3})
-    void partial_and_one_sided_discovery_with_restarts_ends_in_one_quiet_mesh(int seed) {
+    void partial_discovery_ends_in_one_quiet_mesh(int seed) {
         SplittableRandom random = new SplittableRandom(seed);
         MeshLab slow = new MeshLab(seed == 1 ? Lab.distant() : new Lab());
         List<SimulatedPeer> peers = slow.peers(16, EVERYTHING);
@@ -176,7 +176,7 @@ class ConnectionRuleTest {
     }
 
     @Test
-    void without_multihop_presence_the_mesh_is_connected_and_does_not_flap() {
+    void the_mesh_is_stable_without_multihop_presence() {
         List<SimulatedPeer> peers = mesh.peers(9, EVERYTHING);
         peers.forEach(peer -> set(peer, "presence_use_multihop", Value.of(false)));
         discoverEachOther(peers);
@@ -363,7 +363,7 @@ class ConnectionRuleTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void a_low_limit_applies_at_once_and_still_connects_all_peers(int limit) {
+    void a_lowered_limit_thins_the_mesh_without_splitting_it(int limit) {
         List<SimulatedPeer> peers = mesh.peers(10, EVERYTHING);
         discoverEachOther(peers);
         lab.run(SETTLE_MS);
@@ -384,7 +384,7 @@ class ConnectionRuleTest {
     }
 
     @Test
-    void forced_links_are_made_and_kept_although_the_mesh_does_not_need_them() {
+    void every_forced_candidate_stays_connected() {
         List<SimulatedPeer> others = mesh.peers(6, EVERYTHING);
         discoverEachOther(others);
         lab.run(SETTLE_MS);
@@ -399,7 +399,7 @@ class ConnectionRuleTest {
     // ---- sync groups
 
     @Test
-    void discovered_links_stay_within_a_sync_group_and_configured_ones_ignore_it() {
+    void a_sync_group_restricts_only_discovered_links() {
         List<SimulatedPeer> peers = mesh.peers(3, EVERYTHING);
         SimulatedPeer stranger = peers.get(0);
         SimulatedPeer a = peers.get(1);

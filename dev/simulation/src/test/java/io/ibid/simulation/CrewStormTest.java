@@ -121,7 +121,7 @@ class CrewStormTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void readers_relay_in_causal_order_and_only_what_writers_have_written(int seed) {
+    void readers_relay_only_genuine_writes_in_causal_order(int seed) {
         SessionFixture.silenceLogs();
         Random random = new Random(seed);
         USERS.forEach(user -> writers.put(crew.tablet(user), user));

@@ -138,7 +138,7 @@ class CustodyTest {
     }
 
     @Test
-    void evicted_sales_survive_a_power_cut_and_arrive() {
+    void evicted_sales_arrive_after_a_power_cut() {
         sellAndBreak(sales(3));
         evict(sales(3));
         ann.die(/* isPowerCut= */ true);
@@ -694,7 +694,7 @@ class CustodyTest {
     }
 
     @Test
-    void beyond_the_bound_the_oldest_sales_are_dropped_and_listed() {
+    void the_oldest_sales_beyond_the_bound_are_dropped() {
         try (Tuning.Scope scope =
                 Tuning.inForce().with(StoreThreshold.CARRIED_BYTES, 3_500).install()) {
             lab.write(ann, t -> Lab.insert(t, PHOTOS, "f1/own"));
@@ -716,7 +716,7 @@ class CustodyTest {
     }
 
     @Test
-    void a_sale_that_no_server_confirms_in_time_is_dropped_and_listed() {
+    void a_sale_that_no_server_confirms_in_time_is_dropped() {
         sellAndBreak(sales(1));
         evict(sales(1));
         for (long awayMs : List.of(StoreThreshold.CARRIED_MS.value() - 3_600_000, 3_600_000L)) {

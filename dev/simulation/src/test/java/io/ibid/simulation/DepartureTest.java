@@ -64,7 +64,7 @@ class DepartureTest extends SessionFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 16})
-    void one_that_the_sender_has_evicted_and_gets_back_closed_is_updated(int crowd) {
+    void a_departure_is_sent_although_the_sender_evicted_it(int crowd) {
         try (Tuning.Scope scope =
                 Tuning.production().with(SyncThreshold.CROWD_SESSIONS, crowd).install()) {
             SimulatedPeer relay = lab.peer(false);

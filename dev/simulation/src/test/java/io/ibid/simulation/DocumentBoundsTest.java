@@ -71,7 +71,7 @@ class DocumentBoundsTest extends SessionFixture {
     }
 
     @Test
-    void a_merge_that_would_pass_the_bound_of_actors_is_refused_and_reported() {
+    void a_merge_beyond_the_bound_of_actors_is_refused() {
         try (Tuning.Scope scope = tuning.with(StoreThreshold.DOCUMENT_ACTORS, 3).install()) {
             connect();
             lab.write(server, t -> Lab.insert(t, "cars", "busy", "n", 0));
@@ -83,7 +83,7 @@ class DocumentBoundsTest extends SessionFixture {
     }
 
     @Test
-    void a_merge_that_would_pass_the_bound_of_dots_is_refused_and_reported() {
+    void a_merge_beyond_the_bound_of_dots_is_refused() {
         try (Tuning.Scope scope = tuning.with(StoreThreshold.DOCUMENT_DOTS, 10).install()) {
             connect();
             lab.write(server, t -> Lab.insert(t, "cars", "busy", "n", 0));

@@ -147,7 +147,7 @@ class ErasureAfterRestoreTest {
     /** Order 3 is still stored on the till, so it returns to the server as it does without a restore. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_fault_at_any_moment_lets_no_copy_in_and_keeps_no_stored_document_out(boolean isPowerCut) {
+    void an_interrupted_redelivery_restores_only_stored_orders(boolean isPowerCut) {
         shop.finishAndEvict("2");
         evictOnServer("2");
         shop.finish("3");
@@ -234,7 +234,7 @@ class ErasureAfterRestoreTest {
     }
 
     @Test
-    void only_a_server_records_an_evicted_version_and_purges_it_in_the_end() {
+    void only_a_server_keeps_an_evicted_version_until_it_expires() {
         database(shop.server).parameters().set("evicted_version_retention_days", Value.of(730));
         shop.finishAndEvict("2");
         evictOnServer("2");

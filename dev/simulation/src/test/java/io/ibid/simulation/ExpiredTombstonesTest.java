@@ -85,7 +85,7 @@ class ExpiredTombstonesTest extends SessionFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_stale_copy_still_gets_its_expired_tombstone_and_no_other(boolean isFiltered) {
+    void a_stale_copy_gets_only_its_own_expired_tombstone(boolean isFiltered) {
         open(isFiltered);
         SimulatedPeer neighbour = device;
         lab.write(neighbour, t -> Lab.insert(t, "dogs", "durable"));

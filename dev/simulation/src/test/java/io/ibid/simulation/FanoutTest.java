@@ -87,7 +87,7 @@ class FanoutTest {
     }
 
     @Test
-    void a_write_that_concerns_no_device_reaches_no_session_and_sends_nothing() {
+    void a_write_that_concerns_no_device_reaches_no_session() {
         connectShops();
         lab.sent.clear();
 
@@ -166,7 +166,7 @@ class FanoutTest {
     }
 
     @Test
-    void a_very_large_fleet_is_probed_less_often_and_a_dead_link_is_still_noticed() {
+    void a_very_large_fleet_is_probed_less_often() {
         try (Tuning.Scope scope =
                 Tuning.production().with(SyncThreshold.KEEPALIVE_SESSIONS, 4).install()) {
             connectShops();
@@ -216,7 +216,7 @@ class FanoutTest {
     }
 
     @Test
-    void an_unconcerned_device_resumes_at_the_head_and_skips_commits_at_once() {
+    void a_resumed_session_skips_unrelated_commits_at_once() {
         connectShops();
         insertOrders(10, 5);
         lab.run(KEEPALIVE_MS);

@@ -51,7 +51,7 @@ class FollowedAttachmentsTest {
     }
 
     @Test
-    void a_denied_fetch_succeeds_after_a_gain_and_a_loss_deletes_the_data() {
+    void access_to_an_attachment_follows_its_share() {
         Blob blob = photos.share(server, AttachmentLab.bytes(1_000));
         AttachmentLab.Watched fetch = photos.fetch(device, blob);
         lab.run(500);
@@ -82,7 +82,7 @@ class FollowedAttachmentsTest {
     }
 
     @Test
-    void a_transfer_stops_at_a_loss_and_succeeds_after_a_gain() {
+    void a_transfer_runs_only_while_its_document_is_shared() {
         Blob blob = photos.share(server, PHOTO);
         share();
         lab.run(500);

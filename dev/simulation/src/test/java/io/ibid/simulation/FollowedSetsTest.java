@@ -198,7 +198,7 @@ class FollowedSetsTest {
 
     /** The device may only read the document, and keeps no copy of a version that the server has signed. */
     @Test
-    void a_document_returns_whose_share_has_ended_and_returned_while_it_travelled_to_a_restored_server() {
+    void a_share_renewed_during_redelivery_returns_its_document() {
         IntConsumer show = i -> lab.write(server, t -> Lab.insert(t, MEMBERS, id(i), "photo", id(i), "role", "guest"));
         IntStream.range(0, 40).forEach(show);
         Disk backup = server.disk().copy(1);
@@ -277,7 +277,7 @@ class FollowedSetsTest {
     }
 
     @Test
-    void a_value_that_moves_between_sets_evicts_nothing_and_brings_a_signature() {
+    void a_move_between_sets_sends_only_a_signature() {
         create(0, 1, 20_000);
         connect(ALL_PHOTOS, 3_000);
         List<Boolean> evicts = new ArrayList<>();

@@ -170,7 +170,7 @@ class ForgettingTest extends SessionFixture {
     }
 
     @Test
-    void a_new_peer_gets_tombstones_that_it_would_keep_and_no_older_ones() {
+    void a_new_peer_gets_only_tombstones_that_it_would_keep() {
         server = lab.peer(true);
         lab.start(server, List.of());
         for (String id : List.of("old", "young", "kept")) {

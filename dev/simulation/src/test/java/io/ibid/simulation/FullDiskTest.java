@@ -53,7 +53,7 @@ class FullDiskTest {
 
     @ParameterizedTest
     @EnumSource(names = {"DISK_FULL", "WRITE_ERROR"})
-    void a_rejected_write_has_no_effect_and_the_next_one_succeeds_at_once(Fault fault) {
+    void a_rejected_write_has_no_effect(Fault fault) {
         start();
         device.disk().inject(fault);
         // The failed write is the first to name its collection.
@@ -152,7 +152,7 @@ class FullDiskTest {
 
     @ParameterizedTest
     @EnumSource(Fault.class)
-    void the_session_outlasts_a_short_failure_and_the_unit_is_not_sent_again(Fault fault) {
+    void a_short_disk_failure_causes_no_retransmission(Fault fault) {
         start();
         server.disk().inject(fault);
         lab.write(device, transaction -> Lab.insert(transaction, "orders", "second", "n", 2));

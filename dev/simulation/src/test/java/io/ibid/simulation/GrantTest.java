@@ -222,7 +222,7 @@ class GrantTest {
     }
 
     @Test
-    void a_new_login_evicts_the_old_shop_and_backfills_the_new_one() {
+    void a_new_login_replaces_the_old_shops_documents() {
         shops.put(server, "a/1", "of a");
         shops.put(server, "b/1", "of b");
         SimulatedPeer device = shops.device(Shops.of("a"), server);
@@ -353,7 +353,7 @@ class GrantTest {
     }
 
     @Test
-    void an_idle_session_ends_when_the_login_expires_and_resumes_after_the_next() {
+    void an_expired_login_suspends_sync_until_the_next_one() {
         SimulatedPeer device = shops.device(Shops.of("a"), server);
         shops.logIn(device, Shops.of("a"), shops.wallMs() + 10_000);
         lab.run(9_900);

@@ -80,7 +80,7 @@ class HeldTest extends SessionFixture {
 
     @Test
     @Tag("slow")
-    void a_sender_that_is_overrun_by_commits_stops_watching_them_and_asks() {
+    void a_sender_overrun_by_commits_asks_what_is_held() {
         lab = Lab.crowded();
         server = lab.peer(true);
         device = lab.peer(false);
@@ -159,7 +159,7 @@ class HeldTest extends SessionFixture {
     }
 
     @Test
-    void a_query_that_was_cancelled_and_comes_back_asks_too() {
+    void a_renewed_query_learns_of_a_missed_departure() {
         server = lab.peer(true);
         device = lab.peer(false);
         lab.start(server, List.of());

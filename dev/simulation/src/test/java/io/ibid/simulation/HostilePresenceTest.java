@@ -174,7 +174,7 @@ class HostilePresenceTest {
     }
 
     @Test
-    void forged_records_are_not_shown_and_do_not_displace_genuine_ones() {
+    void forged_records_do_not_displace_genuine_ones() {
         rename(c, "genuine");
         for (int ms = 0; ms < 2_000; ms++) {
             intruder.atB.received(news(c.peerKey(), intruder.key, "forged", List.of(b.peerKey())));
@@ -200,7 +200,7 @@ class HostilePresenceTest {
     }
 
     @Test
-    void a_flood_of_linked_invented_peers_is_bounded_and_hides_no_honest_peer() {
+    void a_flood_of_invented_peers_hides_no_honest_peer() {
         Tuning small = Tuning.production().with(ChannelThreshold.PRESENCE_ROSTER_BYTES, 200_000);
         try (Tuning.Scope scope = small.install()) {
             List<PeerKey> crowd =
@@ -242,7 +242,7 @@ class HostilePresenceTest {
     }
 
     @Test
-    void a_link_that_is_not_read_queues_little_and_then_gets_the_latest_records() {
+    void an_unread_link_coalesces_presence_records() {
         intruder.isReading = false;
         for (int i = 0; i < 300; i++) {
             rename(c, "version " + i + ".");
@@ -260,7 +260,7 @@ class HostilePresenceTest {
     }
 
     @Test
-    void a_peer_behind_a_half_open_link_disappears_everywhere_and_returns() {
+    void a_peer_is_hidden_only_while_its_link_is_half_open() {
         lab.network.cut(b.address(), c.address());
         lab.run(20_000);
         assertThat(names(a)).containsExactly("b");

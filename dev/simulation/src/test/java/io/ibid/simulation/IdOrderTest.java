@@ -239,7 +239,7 @@ class IdOrderTest extends SessionFixture {
 
     @ParameterizedTest
     @EnumSource(names = "PRIORITY", mode = EnumSource.Mode.EXCLUDE)
-    void all_but_the_newest_changes_come_in_id_order_and_each_once(Selection selected) {
+    void all_but_the_newest_changes_come_in_id_order(Selection selected) {
         fillServer(selected, false);
         startDevice();
         assertArrives();

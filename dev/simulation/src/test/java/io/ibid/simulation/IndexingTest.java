@@ -129,7 +129,7 @@ class IndexingTest {
     }
 
     @Test
-    void a_new_index_shows_its_progress_and_is_used_when_the_statement_ends() {
+    void a_new_index_shows_its_progress_until_it_is_usable() {
         create(false);
         double before = -1;
         while (outcomes.isEmpty()) {
@@ -147,7 +147,7 @@ class IndexingTest {
     }
 
     @Test
-    void writers_come_between_the_steps_and_their_documents_are_in_the_index() {
+    void an_index_includes_writes_made_during_its_build() {
         create(false);
         runUntilProgress(0.4);
         int during = 0;
@@ -263,7 +263,7 @@ class IndexingTest {
     }
 
     @Test
-    void a_waiter_for_an_index_is_notified_of_a_failing_disk_and_of_the_end() {
+    void a_waiter_learns_why_an_index_build_stopped() {
         create(false);
         runUntilProgress(0.3);
         peer.disk().inject(PowerCutStorage.Fault.DISK_FULL);

@@ -86,7 +86,7 @@ class LeftoversTest {
     }
 
     @Test
-    void old_stubs_end_their_epoch_and_a_rewrite_still_counts() {
+    void an_increment_still_counts_after_its_stub_expires() {
         Runnable count = () -> {
             device.execute("INSERT INTO sales INITIAL DOCUMENTS ({'_id': 1})");
             device.execute("UPDATE sales APPLY n INCREMENT BY 1");

@@ -34,7 +34,7 @@ class LinkTest extends SessionFixture {
     }
 
     @Test
-    void a_silent_link_is_dead_after_twelve_seconds_and_dialled_again() {
+    void a_link_is_dead_after_twelve_silent_seconds() {
         connect();
         lab.network.cut("peer-0", "peer-1");
         lab.run(13_500);
@@ -77,7 +77,7 @@ class LinkTest extends SessionFixture {
     }
 
     @Test
-    void a_change_of_network_probes_an_idle_link_and_keeps_it() {
+    void a_live_link_survives_a_change_of_network() {
         connect();
         SyncEngine sync = Lab.process(device).database().sync();
         sync.setBackground(true);
@@ -218,7 +218,7 @@ class LinkTest extends SessionFixture {
     }
 
     @Test
-    void a_stopped_peer_reports_its_stop_and_resumes_after_a_restart() {
+    void a_stopped_peer_resumes_after_a_restart() {
         connect();
         Lab.process(device).database().sync().stop();
         lab.run(100);

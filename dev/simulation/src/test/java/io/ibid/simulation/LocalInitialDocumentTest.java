@@ -91,7 +91,7 @@ class LocalInitialDocumentTest {
     }
 
     @Test
-    void it_reaches_no_peer_and_is_no_undelivered_work() {
+    void an_initial_document_stays_local() {
         assertLocal();
     }
 

@@ -100,7 +100,7 @@ class LongLivedDocumentTest extends SessionFixture {
     }
 
     @Test
-    void rewrites_while_offline_all_arrive_and_add_few_actors() {
+    void offline_rewrites_arrive_under_few_actors() {
         SimulatedPeer till = connectTills(1).getFirst();
         Lab.process(till).database().sync().stop();
         for (int n = 0; n < 3 * CROWDED; n++) {
@@ -155,7 +155,7 @@ class LongLivedDocumentTest extends SessionFixture {
     }
 
     @Test
-    void a_kept_copy_expires_and_the_next_write_takes_a_new_actor() {
+    void a_write_takes_a_new_actor_once_its_copy_has_expired() {
         SimulatedPeer till = connectTills(1).getFirst();
         for (int n = 0; n < CROWDED + 5; n++) {
             upsertSyncAndEvict(till, "old", n);

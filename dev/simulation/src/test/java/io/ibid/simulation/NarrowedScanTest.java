@@ -112,7 +112,7 @@ class NarrowedScanTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"shop = 3", "shop IN (1, 3.0) AND _id != ''", "shop > 2", "_id IN ('o3', 'o4', 'none')"})
-    void a_first_sync_reads_only_what_it_sends_and_keeps_the_tombstones(String condition) {
+    void a_narrowed_first_sync_reads_only_what_it_sends(String condition) {
         List<String> expected = firstSync(plain(), condition);
         assertThat(withheld()).isNotEqualTo(Value.of(0));
 
@@ -207,7 +207,7 @@ class NarrowedScanTest {
     }
 
     @Test
-    void all_backfills_share_space_for_eight_full_lists_and_return_it() {
+    void backfills_share_space_for_eight_full_lists() {
         try (Tuning.Scope scope = narrowed().with(SHORTLIST_DOCUMENTS, 20).install()) {
             lab = Lab.slow(10_000);
             startServer();

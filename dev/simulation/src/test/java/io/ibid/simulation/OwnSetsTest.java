@@ -149,7 +149,7 @@ class OwnSetsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {BY_ID, BY_SCAN, "ANY id IN :mine SATISFIES id = _id END"})
-    void a_loss_hides_what_no_other_rule_covers_and_a_gain_shows_it_again(String test) {
+    void a_document_is_shown_only_while_some_rule_covers_it(String test) {
         rule = test + " OR _id = 'c'";
         startAsAnn();
         write("d"); // which she could never read
@@ -260,7 +260,7 @@ class OwnSetsTest {
     }
 
     @Test
-    void a_value_that_comes_and_goes_between_two_writes_is_swept() {
+    void a_value_held_only_between_two_writes_is_swept() {
         startAsAnn();
         update(members("a", "b"));
         update(members("a", "b", "d"));
@@ -316,7 +316,7 @@ class OwnSetsTest {
     }
 
     @Test
-    void lost_rows_void_the_epoch_and_evict_nothing() {
+    void lost_rows_void_only_the_epoch() {
         startAsAnn();
         String namespace = "set values 0";
         LocalState.Update damage = new LocalState.Update();

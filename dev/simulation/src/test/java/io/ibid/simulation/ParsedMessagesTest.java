@@ -39,7 +39,7 @@ class ParsedMessagesTest {
 
     /** The sender needs no knowledge of the limit, so this also holds for a sender of an earlier release. */
     @Test
-    void a_document_arrives_if_its_values_fit_and_is_otherwise_set_aside() {
+    void a_document_whose_values_do_not_fit_is_set_aside() {
         insert("fits", 400_000);
         assertThat(Lab.knows(server, "cars", "fits")).isTrue();
 

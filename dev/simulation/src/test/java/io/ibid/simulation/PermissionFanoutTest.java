@@ -124,7 +124,7 @@ class PermissionFanoutTest {
     }
 
     @Test
-    void a_skipped_document_counts_as_withheld_and_a_wider_login_brings_it() {
+    void a_skipped_document_is_withheld_until_a_wider_login() {
         connectShops();
         lab.write(server, t -> Lab.insert(t, "orders", "5/a", "state", "open"));
         lab.run(KEEPALIVE_MS);
@@ -143,7 +143,7 @@ class PermissionFanoutTest {
     }
 
     @Test
-    void sessions_that_can_receive_nothing_cost_nothing_and_may_end() {
+    void sessions_that_can_receive_nothing_cost_nothing() {
         connect(
                 shop -> reading(shop % 2 == 0 ? "orders" : "menu", "true"),
                 shop -> shop % 2 == 0 ? ALL_ORDERS + " WHERE shop = null" : ALL_ORDERS);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class PowerCutStorageTest {
 
     @Test
-    void a_power_cut_keeps_what_was_synced_and_every_prefix_of_the_rest_happens() {
+    void a_power_cut_loses_only_a_suffix_of_unsynced_batches() {
         SortedMap<Integer, Integer> timesByKept = new TreeMap<>();
         for (long seed = 0; seed < 300; seed++) {
             PowerCutStorage storage = new PowerCutStorage(seed);
@@ -70,7 +70,7 @@ final class PowerCutStorageTest {
     }
 
     @Test
-    void a_full_disk_refuses_everything_until_reopened_and_leaves_no_trace() {
+    void a_full_disk_refuses_writes_until_it_is_reopened() {
         PowerCutStorage storage = new PowerCutStorage(1);
         write(storage, 1);
         storage.sync();

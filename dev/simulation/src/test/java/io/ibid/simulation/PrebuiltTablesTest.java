@@ -138,7 +138,7 @@ class PrebuiltTablesTest extends SessionFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_restart_during_the_build_keeps_local_writes_and_shows_nothing_early(boolean isPowerCut) {
+    void a_restart_during_the_build_keeps_local_writes(boolean isPowerCut) {
         beginBuild();
         lab.write(device, t -> Lab.insert(t, "cars", FIRST, "mine", 1));
         lab.run(100);

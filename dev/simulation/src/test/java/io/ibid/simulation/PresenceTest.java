@@ -74,7 +74,7 @@ class PresenceTest {
     }
 
     @Test
-    void a_neighbour_is_seen_at_once_and_other_peers_when_their_records_arrive() {
+    void only_a_neighbour_is_seen_before_its_record_arrives() {
         SimulatedPeer a = peer();
         SimulatedPeer b = peer(a);
         SimulatedPeer c = peer(b);
@@ -218,7 +218,7 @@ class PresenceTest {
     }
 
     @Test
-    void a_server_shows_only_as_a_flag_and_no_peer_is_seen_through_it() {
+    void a_server_shows_only_as_a_flag() {
         SimulatedPeer server = lab.peer(true);
         lab.start(server, List.of());
         SimulatedPeer a = peer(server);
@@ -280,7 +280,7 @@ class PresenceTest {
     }
 
     @Test
-    void a_quiet_mesh_is_silent_and_an_event_costs_about_two_hundred_bytes_a_link() {
+    void presence_costs_bytes_only_when_something_changes() {
         List<SimulatedPeer> ring = new ArrayList<>();
         for (int i = 0; i < 12; i++) {
             ring.add(i == 0 ? peer() : peer(ring.getLast()));

@@ -152,7 +152,7 @@ class PriorityTest extends SessionFixture {
     }
 
     @Test
-    void the_four_priorities_arrive_in_order_and_are_listed() {
+    void the_four_priorities_arrive_in_order() {
         openShop(10, 10);
         insert("notes", 10);
         insert("staff", 10);
@@ -218,7 +218,7 @@ class PriorityTest extends SessionFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_bulk_that_has_come_far_pauses_and_resumes(boolean isProgressive) {
+    void a_paused_bulk_keeps_its_progress(boolean isProgressive) {
         openShop(isProgressive ? Lab.showing(BYTES_PER_SECOND) : Lab.slow(BYTES_PER_SECOND), 400, 600);
         startDevice(PRODUCTS);
         lab.run(10_000);

@@ -218,7 +218,7 @@ class RadioTest {
 
     @Test
     @Tag("slow")
-    void ten_walking_devices_agree_and_leave_the_air_to_documents() {
+    void ten_walking_devices_converge_with_little_presence_data() {
         CabinRun.Report report = CabinRun.run(1, 10, 30_000);
         assertThat(report.agreementMs()).isLessThan(30_000);
         assertThat(report.presenceShare()).isBetween(0.001, 0.1);
@@ -240,7 +240,7 @@ class RadioTest {
 
     @Test
     @Tag("slow")
-    void a_storm_among_radios_keeps_the_invariants_and_repeats_exactly() {
+    void a_storm_among_radios_keeps_the_invariants() {
         SimulationRun.Report report =
                 SimulationRun.run(RunOptions.STORMY.withRadios().plan(20));
         assertThat(report.violation()).isNull();

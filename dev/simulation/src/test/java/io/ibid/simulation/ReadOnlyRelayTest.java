@@ -189,7 +189,7 @@ class ReadOnlyRelayTest {
     }
 
     @Test
-    void signatures_survive_a_power_cut_and_come_back_after_an_eviction() {
+    void a_relay_still_has_signatures_after_eviction_or_restart() {
         quietly(() -> {
             setPrice(server, "tea", 2);
             setPrice(server, "cake", 5);
@@ -235,7 +235,7 @@ class ReadOnlyRelayTest {
     }
 
     @Test
-    void lazy_links_carry_digests_and_take_over_when_the_uplink_fails() {
+    void a_lazy_link_takes_over_when_the_uplink_fails() {
         quietly(() -> {
             SimulatedPeer one = till(server);
             SimulatedPeer other = till(server, one);
@@ -510,7 +510,7 @@ class ReadOnlyRelayTest {
     // ---- documents that are not relayed
 
     @Test
-    void a_gateways_own_change_is_refused_and_holds_back_no_update_of_the_server() {
+    void a_gateway_relays_updates_without_its_own_change() {
         lab.recordFrames();
         SimulatedPeer gateway = till(server);
         SimulatedPeer till = till(gateway);
@@ -590,7 +590,7 @@ class ReadOnlyRelayTest {
     }
 
     @Test
-    void a_changed_entry_and_a_signature_of_another_document_are_refused() {
+    void an_entry_without_a_matching_signature_is_refused() {
         setPrice(server, "tea", 2);
         SimulatedPeer gateway = till(server);
         List<UnaryOperator<Message.Entry>> changes = List.of(
@@ -685,7 +685,7 @@ class ReadOnlyRelayTest {
 
     @Test
     @Tag("slow")
-    void a_server_signs_a_catalogue_in_batches_and_once_for_all_devices() {
+    void a_server_signs_each_batch_once_for_all_devices() {
         List<byte[]> signed = new ArrayList<>();
         Lab.process(server)
                 .database()

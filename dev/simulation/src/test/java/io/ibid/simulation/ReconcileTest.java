@@ -91,7 +91,7 @@ class ReconcileTest extends SessionFixture {
     }
 
     @Test
-    void equal_sets_cost_28_bytes_a_query_and_send_nothing() {
+    void equal_sets_cost_28_bytes_a_query() {
         twoCopies(1_000, CARS);
         meet(CARS);
         assertThat(entries()).isEmpty();

@@ -43,7 +43,7 @@ class RefusalTest extends SessionFixture {
     }
 
     @Test
-    void a_server_refuses_what_a_device_writes_two_hours_ahead_and_says_so() {
+    void a_server_refuses_writes_dated_two_hours_ahead() {
         writeAhead();
         assertThat(Lab.knows(server, "cars", "now")).isTrue();
         assertThat(Lab.knows(server, "cars", "far")).isFalse();
@@ -54,7 +54,7 @@ class RefusalTest extends SessionFixture {
     }
 
     @Test
-    void it_asks_for_them_no_more_in_this_session_and_the_session_goes_on() {
+    void refused_documents_are_not_requested_again_in_a_session() {
         writeAhead();
         lab.sent.clear();
         lab.write(server, t -> Lab.insert(t, "cars", "answer", "x", 1));
@@ -96,7 +96,7 @@ class RefusalTest extends SessionFixture {
     }
 
     @Test
-    void what_a_remote_peer_may_not_write_is_counted_and_named() {
+    void a_forbidden_write_is_reported_in_the_peers_status() {
         server = lab.peer(true);
         device = lab.peer(false);
         DocumentKey key = new DocumentKey("cars", DocumentId.of(Value.of("secret")));

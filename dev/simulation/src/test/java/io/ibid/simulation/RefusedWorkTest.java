@@ -71,7 +71,7 @@ class RefusedWorkTest {
     }
 
     @Test
-    void accepting_merges_the_work_and_clears_the_devices_row() {
+    void accepting_refused_work_delivers_it() {
         SimulatedPeer ann = annChangesBobsOrder();
         assertThat(accept(onlyId())).isEqualTo(RefusalReview.Outcome.DONE);
         assertThat(total(server, "bob/1")).isEqualTo("2");
@@ -80,7 +80,7 @@ class RefusedWorkTest {
     }
 
     @Test
-    void a_newer_version_replaces_the_row_and_voids_its_id() {
+    void a_newer_version_voids_the_id_of_the_listed_one() {
         SimulatedPeer ann = annChangesBobsOrder();
         String seen = onlyId();
         crew.sell(ann, "bob/1", 3);
@@ -314,7 +314,7 @@ class RefusedWorkTest {
     }
 
     @Test
-    void the_list_survives_a_power_cut_and_takes_no_room_from_keys() {
+    void the_list_is_persisted_outside_the_local_state() {
         long before = localStateBytes();
         annChangesBobsOrder();
         assertThat(localStateBytes()).isEqualTo(before);
@@ -356,7 +356,7 @@ class RefusedWorkTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
-    void in_a_storm_all_refused_work_is_listed_and_can_be_accepted(int seed) {
+    void all_work_refused_in_a_storm_can_be_accepted(int seed) {
         Random random = new Random(seed);
         List<String> users = List.of("ann", "bob", "cat");
         List<SimulatedPeer> tablets =

@@ -11,7 +11,7 @@ class RegionTest {
     private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 500 : 20;
 
     @Test
-    void regional_servers_keep_causal_order_and_lose_no_change_of_their_devices() {
+    void regional_servers_keep_every_invariant() {
         SimulationRuns.inOrder(0, SEEDS - 1, seed -> SimulationRun.run(RegionScenario.plan(seed)), report -> {
             assertThat(report.violation()).as("seed %d", report.seed()).isNull();
             return true;

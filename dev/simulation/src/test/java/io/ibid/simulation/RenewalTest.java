@@ -44,7 +44,7 @@ class RenewalTest {
     }
 
     @Test
-    void one_session_outlasts_many_logins_without_a_commit_and_ends_with_the_last() {
+    void a_renewed_session_lasts_until_its_last_login_expires() {
         start();
         long head = Lab.head(device);
         for (int i = 0; i < 10; i++) {

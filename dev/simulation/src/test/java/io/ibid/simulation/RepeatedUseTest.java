@@ -44,7 +44,7 @@ class RepeatedUseTest {
     }
 
     @Test
-    void a_document_that_is_deleted_and_created_again_keeps_no_history() {
+    void a_recreated_document_keeps_no_history() {
         assertSteady(
                 200,
                 i -> {

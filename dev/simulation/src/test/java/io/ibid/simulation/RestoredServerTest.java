@@ -197,7 +197,7 @@ class RestoredServerTest {
      */
     @ParameterizedTest
     @CsvSource({"true, 0", "false, 0", "false, 40000"})
-    void finished_orders_are_delivered_again_and_never_return_as_open(boolean isNoticed, long idleMs) {
+    void finished_orders_are_redelivered_after_a_restore(boolean isNoticed, long idleMs) {
         shop.finishAndEvict("1", "2");
         shop.lab.run(idleMs);
 
@@ -348,7 +348,7 @@ class RestoredServerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1_000, 300_000})
-    void a_photo_is_kept_for_the_period_and_arrives_again(int length) {
+    void a_photo_is_kept_for_the_redelivery_period(int length) {
         Blob photo = shop.photograph("p", length);
         shop.disconnect();
         shop.lab.run(47 * HOUR_MS);
@@ -408,7 +408,7 @@ class RestoredServerTest {
     }
 
     @Test
-    void after_the_period_both_list_exactly_what_is_missing_and_only_once() {
+    void work_missing_after_the_period_is_listed_once() {
         shop.finishAndEvict("in the backup");
         shop.backUp();
         shop.finishAndEvict("1", "2");
@@ -466,7 +466,7 @@ class RestoredServerTest {
     }
 
     @Test
-    void old_documents_go_beyond_the_bound_and_are_listed() {
+    void copies_dropped_at_the_bound_are_listed() {
         shop.finishAndEvict("2");
         set("evict_keep_delivered_bytes", 2 * shop.kept().bytes());
         shop.finishAndEvict("3");
@@ -487,7 +487,7 @@ class RestoredServerTest {
     }
 
     @Test
-    void a_full_disk_takes_the_copies_and_gets_no_new_ones() {
+    void a_full_disk_frees_the_delivered_copies() {
         Blob photo = shop.photograph("p", 300_000);
         shop.finish("2");
         database(shop.till).writer().reserve().watch(bytes -> !shop.stores(photo));

@@ -285,7 +285,7 @@ class ResumeTest extends SessionFixture {
 
     @Test
     @Tag("slow")
-    void data_that_is_spilled_to_the_scratch_storage_resumes_and_is_freed() {
+    void a_transfer_resumes_from_data_spilled_to_scratch() {
         lab = Lab.slow(BYTES_PER_SECOND, 0);
         syncThenDisconnect(CARS);
         String text = text(BACKLOG_BYTES / 2);
@@ -343,7 +343,7 @@ class ResumeTest extends SessionFixture {
     }
 
     @Test
-    void a_reuse_of_what_was_never_offered_ends_the_session_and_harms_nothing() {
+    void a_reuse_of_what_was_never_offered_ends_the_session() {
         server = lab.peer(true);
         device = lab.peer(false);
         device.interceptor = () -> new Interceptor() {

@@ -53,7 +53,7 @@ class RetentionTest extends SessionFixture {
 
     /** Two peers have purged their state about each other, and each has changed and deleted documents meanwhile. */
     @Test
-    void two_that_forgot_each_other_after_a_month_agree_again_and_send_little() {
+    void peers_that_forgot_each_other_reconcile_cheaply() {
         connect();
         int first = lab.bytesWhile(() -> {
             insertCars(device, 300);

@@ -48,7 +48,7 @@ class ReturnCostTest {
 
     @ParameterizedTest
     @EnumSource
-    void a_return_costs_no_more_than_a_first_sync_and_misses_nothing(ShopFilter filter) {
+    void a_return_costs_about_as_little_as_a_first_sync(ShopFilter filter) {
         ShopChain chain = new ShopChain(new Lab(), filter, true);
         SimulatedPeer till = chain.till(0);
         chain.stop(till);
@@ -211,7 +211,7 @@ class ReturnCostTest {
     }
 
     @Test
-    void a_long_absence_costs_one_lookup_and_no_scan() {
+    void a_long_absence_costs_no_scan() {
         ShopChain chain = new ShopChain(new Lab(), ShopFilter.RULE, true);
         chain.write(t -> IntStream.range(0, 200).forEach(n -> put(t, "lines", 0, n, 0)));
         SimulatedPeer till = chain.till(0);
@@ -228,7 +228,7 @@ class ReturnCostTest {
 
     @ParameterizedTest
     @EnumSource
-    void a_returning_session_skips_the_commits_of_other_shops_and_no_departure(ShopFilter filter) {
+    void a_returning_session_skips_only_other_shops_commits(ShopFilter filter) {
         try (Tuning.Scope scope = crowd().install()) {
             ShopChain chain = new ShopChain(Lab.slow(20_000), filter, false);
             SimulatedPeer till = chain.till(0);

@@ -102,7 +102,7 @@ class RuleTest {
     }
 
     @Test
-    void every_switch_is_a_rule_and_every_rule_has_a_switch() {
+    void rules_match_switches_one_to_one() {
         List<String> switches = Arrays.stream(Ablation.values())
                 .filter(ablation -> ablation != Ablation.NONE)
                 .map(Enum::name)

@@ -144,7 +144,7 @@ class ScopeTest extends SessionFixture {
     }
 
     @Test
-    void a_scope_that_closes_keeps_away_what_comes_later_and_recalls_nothing() {
+    void closing_a_scope_withholds_only_later_changes() {
         star();
         lab.write(device, t -> Lab.insert(t, "cars", "before", "color", "red"));
         lab.run(500);
@@ -189,7 +189,7 @@ class ScopeTest extends SessionFixture {
      * The server's own change makes the device queue a repair with the newer version, which only the scope withholds.
      */
     @Test
-    void a_scope_that_opens_lets_through_what_was_owed_and_kept_away() {
+    void opening_a_scope_sends_the_withheld_repair() {
         star();
         lab.write(device, t -> Lab.insert(t, "cars", "c", "color", "red"));
         lab.run(3_000);
@@ -224,7 +224,7 @@ class ScopeTest extends SessionFixture {
      * The token's tag matches the reopened scope, so only the documents skipped in between show that data is missing.
      */
     @Test
-    void a_scope_that_closes_and_opens_around_a_broken_link_loses_nothing() {
+    void a_scope_reopened_during_an_outage_loses_nothing() {
         star();
         lab.write(device, t -> Lab.insert(t, "cars", "known", "color", "red"));
         lab.run(500);
@@ -241,7 +241,7 @@ class ScopeTest extends SessionFixture {
     }
 
     @Test
-    void a_filter_is_sent_once_and_not_with_every_cut() {
+    void only_one_cut_carries_a_new_filter() {
         star();
         scope(device, "cars", SyncScope.LOCAL_PEER_ONLY);
         lab.sent.clear();

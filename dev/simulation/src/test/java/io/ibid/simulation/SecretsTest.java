@@ -59,7 +59,7 @@ class SecretsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void no_secret_reaches_another_shop_and_each_shop_converges(int seed) {
+    void each_shop_converges_on_its_own_secrets_only(int seed) {
         random = new SplittableRandom(seed);
         List<SimulatedPeer> reachable =
                 new ArrayList<>(List.of(shops.server, shops.device(Permissions.ALL, shops.server)));

@@ -407,7 +407,7 @@ class SelfGrantTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_self_grant_is_undone_although_an_admin_has_switched_in_and_connected(boolean adminEditsIt) {
+    void a_switch_to_an_admin_does_not_save_a_self_grant(boolean adminEditsIt) {
         chat.write(server, DELETE_BOB);
         Grant admin = remember("ann");
         remember("bob");
@@ -571,7 +571,7 @@ class SelfGrantTest {
     }
 
     @Test
-    void an_admin_joins_a_team_and_then_gives_up_his_role() {
+    void a_grant_outlasts_its_authors_resignation() {
         chat.write(bob, JOIN_TEAM, DELETE_BOB);
         assertNothingIsUndone();
     }

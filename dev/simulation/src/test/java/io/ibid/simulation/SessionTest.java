@@ -27,7 +27,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_peer_receives_what_it_subscribes_to_and_nothing_else() {
+    void a_peer_receives_only_what_it_subscribes_to() {
         connect();
         lab.write(server, t -> Lab.insert(t, "bikes", "b", "color", "red"));
         lab.write(server, t -> Lab.insert(t, "cars", "c", "color", "red"));
@@ -71,7 +71,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_document_that_leaves_a_query_is_sent_once_more_and_stays_behind() {
+    void a_document_that_leaves_a_query_gets_one_last_update() {
         server = lab.peer(true);
         device = lab.peer(false);
         lab.start(server, List.of());
@@ -151,7 +151,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_delta_that_does_not_fit_is_asked_for_again_and_the_unit_waits_for_it() {
+    void a_unit_waits_for_the_repair_of_an_inapplicable_delta() {
         connect();
         lab.write(server, t -> Lab.insert(t, "cars", "c", "x", 1, "y", 1));
         lab.run(200);
@@ -173,7 +173,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_new_subscription_brings_old_documents_and_a_known_one_resumes() {
+    void a_subscription_brings_the_documents_that_are_missing() {
         connect();
         lab.write(server, t -> Lab.insert(t, "cars", "c", "x", 1));
         lab.write(server, t -> Lab.insert(t, "bikes", "b", "x", 1));
@@ -243,7 +243,7 @@ class SessionTest extends SessionFixture {
     }
 
     @Test
-    void a_large_unit_is_staged_in_scratch_and_applied_whole() {
+    void a_large_unit_is_applied_in_one_commit() {
         Lab small = new Lab(10_000, 64 << 10, 256 << 20);
         SimulatedPeer from = small.peer(true);
         SimulatedPeer to = small.peer(true);

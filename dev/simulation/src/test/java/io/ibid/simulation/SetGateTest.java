@@ -84,7 +84,7 @@ class SetGateTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void the_removing_commit_is_not_sent_and_the_old_login_is_not_admitted_again(boolean isGated) {
+    void a_removed_member_never_gets_the_removing_commit(boolean isGated) {
         try (Tuning.Scope scope = (isGated ? Ablation.NONE : Ablation.SEND_WITH_STALE_SETS).install()) {
             SimulatedPeer removed = member();
             SimulatedPeer other = member();
@@ -242,7 +242,7 @@ class SetGateTest {
     }
 
     @Test
-    void a_failing_set_ends_the_session_as_busy_and_evicts_nothing() {
+    void a_failing_set_ends_the_session_as_busy() {
         SimulatedPeer device = member();
         database.sync()
                 .setMemberships((peer, grant, credential) ->

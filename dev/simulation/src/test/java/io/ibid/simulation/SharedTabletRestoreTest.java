@@ -148,7 +148,7 @@ class SharedTabletRestoreTest {
     }
 
     @Test
-    void the_lost_order_waits_with_the_next_users_refused_edit_and_returns_with_it() {
+    void a_lost_order_waits_for_the_next_users_refused_edit() {
         SimulatedPeer tablet = deliver(DAY_MS, false);
         logIn(tablet, "ann");
         lab.write(tablet, t -> Lab.set(t, ORDERS, ORDER, "note", "paid"));

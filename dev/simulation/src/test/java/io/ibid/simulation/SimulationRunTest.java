@@ -68,7 +68,7 @@ class SimulationRunTest {
 
     @Test
     @Tag("slow")
-    void storms_that_damage_files_keep_every_invariant_and_destroy_some_writes() {
+    void storms_that_damage_files_keep_every_invariant() {
         RunOptions options = RunOptions.STORMY.tiny();
         long destroyedWrites = 0;
         for (long seed = 0; seed < 40 || (destroyedWrites == 0 && seed < 400); seed++) {

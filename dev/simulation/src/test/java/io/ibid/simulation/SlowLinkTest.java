@@ -112,7 +112,7 @@ class SlowLinkTest extends SessionFixture {
     }
 
     @Test
-    void a_fast_link_is_filled_within_a_few_round_trips_and_at_once_after_silence() {
+    void a_fast_link_is_filled_without_a_long_slow_start() {
         connect(LinkProfile.LAN, 100_000_000, 10);
         assertThat(msUntilComplete(fetch(2_000_000))).isLessThanOrEqualTo(240);
         for (int i = 0; i < 10; i++) {
@@ -140,7 +140,7 @@ class SlowLinkTest extends SessionFixture {
     }
 
     @Test
-    void the_bluetooth_profile_has_small_frames_and_survives_a_long_stall() {
+    void a_bluetooth_session_survives_a_long_stall() {
         connect(LinkProfile.BLUETOOTH_LE, SLOW_BYTES_PER_SECOND, 50);
         lab.sent.clear();
         insertCars(server, 400);

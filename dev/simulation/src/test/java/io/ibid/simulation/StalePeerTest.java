@@ -57,7 +57,7 @@ class StalePeerTest extends SessionFixture {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void the_document_stays_deleted_and_the_unsynced_changes_arrive(boolean deviceIsAuthor) {
+    void a_stale_peer_converges_without_undoing_a_deletion(boolean deviceIsAuthor) {
         leaveForFortyDays(deviceIsAuthor);
         lab.start(device, List.of(server), CARS);
         lab.run(10_000);

@@ -153,8 +153,8 @@ class StoreThresholdTest {
     @Test
     void carried_copies_are_bounded_in_size_and_age() {
         try (Tuning.Scope scope = install(Tuning.production())) {
-            new CustodyTest().beyond_the_bound_the_oldest_sales_are_dropped_and_listed();
-            new CustodyTest().a_sale_that_no_server_confirms_in_time_is_dropped_and_listed();
+            new CustodyTest().the_oldest_sales_beyond_the_bound_are_dropped();
+            new CustodyTest().a_sale_that_no_server_confirms_in_time_is_dropped();
         }
     }
 
@@ -211,7 +211,7 @@ class StoreThresholdTest {
     }
 
     @Test
-    void a_full_list_of_losses_drops_delivered_work_first_and_counts_it() {
+    void a_full_list_of_losses_drops_delivered_work_first() {
         try (Tuning.Scope scope = install(StoreThreshold.LOSS_ROWS, 2)) {
             Lab lab = new Lab();
             SimulatedPeer device = lab.peer(false);
@@ -294,7 +294,7 @@ class StoreThresholdTest {
     }
 
     @Test
-    void a_transaction_whose_spill_has_failed_cannot_commit_and_the_next_one_can() {
+    void a_failed_spill_rolls_back_only_its_own_transaction() {
         withStore(store -> {
             PowerCutStorage scratch = new PowerCutStorage(1);
             store.spillTo(scratch, 1_000);
@@ -597,8 +597,8 @@ class StoreThresholdTest {
     @Test
     void a_document_at_its_bounds_stops_only_itself() {
         List<Consumer<DocumentBoundsTest>> tests = List.of(
-                DocumentBoundsTest::a_merge_that_would_pass_the_bound_of_actors_is_refused_and_reported,
-                DocumentBoundsTest::a_merge_that_would_pass_the_bound_of_dots_is_refused_and_reported);
+                DocumentBoundsTest::a_merge_beyond_the_bound_of_actors_is_refused,
+                DocumentBoundsTest::a_merge_beyond_the_bound_of_dots_is_refused);
         for (Consumer<DocumentBoundsTest> test : tests) {
             DocumentBoundsTest fixture = new DocumentBoundsTest();
             fixture.tuning = fixture.tuning.recordingTo(COVERAGE);
@@ -607,7 +607,7 @@ class StoreThresholdTest {
     }
 
     @Test
-    void many_writers_cause_a_warning_and_are_listed_for_a_day() {
+    void a_document_with_many_writers_is_reported() {
         try (Tuning.Scope scope = install(StoreThreshold.WARNED_DOCUMENT_ACTORS, 3)) {
             Lab lab = new Lab();
             SimulatedPeer till = lab.peer(false);
@@ -640,7 +640,7 @@ class StoreThresholdTest {
     @Test
     void continued_copies_and_purge_records_expire() {
         try (Tuning.Scope scope = install(Tuning.production())) {
-            new LongLivedDocumentTest().a_kept_copy_expires_and_the_next_write_takes_a_new_actor();
+            new LongLivedDocumentTest().a_write_takes_a_new_actor_once_its_copy_has_expired();
             new StalePeerTest().a_purge_record_expires();
         }
     }

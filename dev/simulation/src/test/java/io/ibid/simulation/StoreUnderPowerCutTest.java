@@ -161,7 +161,7 @@ class StoreUnderPowerCutTest {
 
     @Test
     @Tag("slow")
-    void nothing_acknowledged_is_lost_and_nothing_is_there_in_part() {
+    void a_power_cut_keeps_every_acknowledged_commit_whole() {
         for (int seed = 0; seed < 60; seed++) {
             Lives lives = new Lives(seed);
             for (int life = 0; life < 6; life++) {
@@ -177,7 +177,7 @@ class StoreUnderPowerCutTest {
 
     @ParameterizedTest
     @EnumSource(PowerCutStorage.Fault.class)
-    void a_failing_disk_fails_the_commit_by_name_and_the_store_opens_again(PowerCutStorage.Fault fault) {
+    void a_store_recovers_from_a_commit_that_its_disk_failed(PowerCutStorage.Fault fault) {
         for (int seed = 0; seed < 20; seed++) {
             Lives lives = new Lives(seed);
             for (int i = 0; i < 8; i++) {

@@ -79,13 +79,12 @@ class SyncThresholdTest extends SessionFixture {
         under(production, new NarrowedScanTest()::a_result_that_is_too_long_to_list_is_found_by_the_scan);
         under(
                 production,
-                () -> new NarrowedScanTest()
-                        .a_first_sync_reads_only_what_it_sends_and_keeps_the_tombstones("_id IN ('o3', 'o4')"));
+                () -> new NarrowedScanTest().a_narrowed_first_sync_reads_only_what_it_sends("_id IN ('o3', 'o4')"));
         under(
                 production,
                 () -> new ReturnCostTest()
                         .random_absences_end_with_the_versions_of_the_server(ReturnCostTest.ShopFilter.RULE));
-        under(production, new FanoutTest()::a_very_large_fleet_is_probed_less_often_and_a_dead_link_is_still_noticed);
+        under(production, new FanoutTest()::a_very_large_fleet_is_probed_less_often);
         under(
                 production,
                 () -> new FullDiskTest()

@@ -75,7 +75,7 @@ class TeamRunTest {
     }
 
     @Test
-    void a_server_that_acknowledges_edits_and_drops_them_is_caught() {
+    void a_server_that_drops_acknowledged_edits_is_caught() {
         TeamRun run = TeamRun.play(2, TeamRunTest::withoutWork, line -> {});
         assertThat(run.violation()).hasMessageContainingAll("M3", "the server lacks", "work/");
     }

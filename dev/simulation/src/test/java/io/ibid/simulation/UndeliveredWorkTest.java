@@ -874,7 +874,7 @@ class UndeliveredWorkTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void without_stored_scopes_a_login_hides_forbidden_work_at_once_and_loses_none(boolean staysLocal) {
+    void without_stored_scopes_forbidden_work_is_only_hidden(boolean staysLocal) {
         annIsOffline(Permissions.ALL);
         SyncScopes local = new SyncScopes(new TreeMap<>(Map.of("drafts", SyncScope.LOCAL_PEER_ONLY)));
         database().sync().restrictTo(local);
@@ -1005,7 +1005,7 @@ class UndeliveredWorkTest {
     }
 
     @Test
-    void two_users_changes_of_one_document_stay_apart_and_both_arrive() {
+    void each_users_change_of_a_document_arrives_separately() {
         annIsOffline(READ_ONLY);
         put("a/1", "of ann");
         logIn("ben", READ_ONLY);
@@ -1061,7 +1061,7 @@ class UndeliveredWorkTest {
     }
 
     @Test
-    void an_idle_restricted_device_keeps_its_peer_info_and_makes_no_commit() {
+    void peer_info_causes_no_commits_on_a_restricted_device() {
         annIsOffline(Shops.of("a"));
         for (SimulatedPeer peer : List.of(server, till)) {
             Lab.process(peer).database().presence().introduce(new PeerDescription("till", "Linux", "1", "{}"));

@@ -416,7 +416,7 @@ class WritePermitTest {
     }
 
     @Test
-    void a_server_checks_the_signers_present_sets_and_not_the_permit() {
+    void a_server_trusts_the_present_sets_over_the_permit() {
         roster(server, "r1", "bob", "bob/1");
         SimulatedPeer bob = rostered("bob", "['bob/1', 'bob/2']", true);
         crew.connect(bob, crew.reader(server));

@@ -49,7 +49,7 @@ class WrongClockTest extends DegradationFixture {
 
     @Test
     @Tag("slow")
-    void redated_changes_count_once_keep_their_order_and_lose_to_later_writes() {
+    void redated_changes_merge_as_if_written_on_time() {
         connect();
         lab.write(device, t -> Lab.insert(t, "cars", "a", "x", 1, "y", 1));
         insert(device, "deleted");
@@ -106,7 +106,7 @@ class WrongClockTest extends DegradationFixture {
     }
 
     @Test
-    void a_clock_that_is_years_ahead_purges_no_tombstone_and_expires_no_peer() {
+    void a_clock_that_is_years_ahead_purges_nothing() {
         connect();
         insert(device, "a");
         lab.run(1_000);

@@ -56,7 +56,7 @@ class DeclaredInputsTest {
         "rust, RustTest",
         "swift, SwiftErrorsTest"
     })
-    void a_change_to_an_sdk_reaches_its_tests_and_not_those_of_another(String sdk, String name) {
+    void a_change_to_an_sdk_selects_no_other_sdks_tests(String sdk, String name) {
         NavigableSet<String> changed = new TreeSet<>(Set.of("sdks/" + sdk + "/new"));
         assertThat(tests)
                 .filteredOn(test -> FileSet.containAny(test.inputs(), changed))

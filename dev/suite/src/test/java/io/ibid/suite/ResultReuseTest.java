@@ -59,7 +59,7 @@ class ResultReuseTest {
     }
 
     @Test
-    void a_second_run_starts_no_maven_and_a_fresh_one_repeats_everything() throws Exception {
+    void a_second_run_reuses_all_results_unless_it_is_fresh() throws Exception {
         Path compiled = checkout.resolve("engine/core/target/classes");
         checkout.onBuild("mkdir -p engine/core/target/classes");
         run("--fresh", "--step", "checks");
@@ -100,7 +100,7 @@ class ResultReuseTest {
     }
 
     @Test
-    void a_failure_is_never_reused_and_undoing_the_edit_finds_the_earlier_pass() throws Exception {
+    void only_a_passing_result_is_reused() throws Exception {
         checkout.write(CORE_TEST, "fault");
         assertThat(checkout.test().code()).isEqualTo(1);
         assertThat(checkout.test("--changed").code()).isEqualTo(1);
@@ -110,7 +110,7 @@ class ResultReuseTest {
     }
 
     @Test
-    void a_failure_with_the_same_inputs_cancels_a_pass_and_changed_repeats_it() throws Exception {
+    void a_failure_with_the_same_inputs_cancels_a_pass() throws Exception {
         checkout.onTest(
                 "echo '<testsuite><testcase><error/></testcase></testsuite>' >$reports/'TEST-SlowTest$Nested.xml'");
         assertThat(run("--fresh", SLOW_TEST)).containsExactly("SlowTest");

@@ -40,7 +40,7 @@ class SuiteCommandTest {
     }
 
     @Test
-    void every_class_runs_once_and_the_tests_that_run_alone_come_last() throws Exception {
+    void tests_that_run_alone_come_last() throws Exception {
         checkout.test();
         assertThat(checkout.takeAsked())
                 .containsExactlyInAnyOrder(
@@ -108,7 +108,7 @@ class SuiteCommandTest {
     }
 
     @Test
-    void the_part_of_a_target_installs_its_tools_and_builds_its_library() throws Exception {
+    void the_part_of_a_target_builds_its_library_before_testing() throws Exception {
         checkout.write("hosts/native/src/test/java/windows/DllTest.java", "");
         checkout.write("hosts/native/target/ibid-native-1.2.jar", "");
         checkout.write("hosts/native/target/classpath", "core.jar");
@@ -154,7 +154,7 @@ class SuiteCommandTest {
     }
 
     @Test
-    void the_report_has_times_failures_missing_programs_and_at_last_the_count() throws Exception {
+    void the_report_summarizes_a_failed_run() throws Exception {
         reportOfPlainTest("""
             <testcase name="adds" classname="PlainTest" time="7.25"><failure message="expected &lt;2&gt;"/></testcase>
             <testcase><skipped>TestAbortedException: chromedriver is not installed</skipped></testcase>

@@ -74,7 +74,7 @@ class BadInputAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void a_closed_result_keeps_ids_and_loses_items() {
+    void a_closed_result_refuses_access_only_to_its_items() {
         DittoQueryResult result = ditto.store.execute("SELECT * FROM a");
         result.close();
         result.close();

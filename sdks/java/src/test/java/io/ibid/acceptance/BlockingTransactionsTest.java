@@ -80,7 +80,7 @@ class BlockingTransactionsTest extends OneInstance {
     }
 
     @Test
-    void closing_waits_for_it_and_rejects_the_next() throws Exception {
+    void closing_waits_for_a_running_transaction() throws Exception {
         Peers.await(ditto.store.transaction(tx -> {
             CompletableFuture<Void> closed = CompletableFuture.runAsync(ditto::close);
             Wait.until(ditto::isClosed);

@@ -22,7 +22,7 @@ class InertSettingsAcceptanceTest {
     Path directory;
 
     @Test
-    void each_setting_without_effect_warns_once_and_stands_in_the_table() throws Exception {
+    void each_documented_inert_setting_warns_once() throws Exception {
         String said = Command.java(InertSettingsAcceptanceTest.class, "-XX:TieredStopAtLevel=1")
                 .arguments(directory)
                 .output();

@@ -89,7 +89,7 @@ final class LanAcceptanceTest {
     }
 
     @Test
-    void a_shared_key_is_all_that_peers_need_and_others_are_only_counted() throws Exception {
+    void only_peers_of_the_same_group_connect_on_the_lan() throws Exception {
         Ditto one = start("one");
         Ditto two = start("two");
         Ditto otherGroup = start("group", config -> config.global().syncGroup(7));
@@ -165,7 +165,7 @@ final class LanAcceptanceTest {
     }
 
     @Test
-    void a_port_that_is_taken_is_reported_and_retried() throws Exception {
+    void a_taken_port_is_reported_until_a_retry_binds_it() throws Exception {
         Map<DittoConditionSource, DittoTransportCondition> conditions = new ConcurrentHashMap<>();
         Ditto ditto = open("one", "shop", key);
         ditto.observeTransportConditions(event -> conditions.put(event.source(), event.condition()));

@@ -42,7 +42,7 @@ class LifecycleAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void close_is_idempotent_from_many_threads_and_reopening_works() throws Exception {
+    void many_threads_may_close_an_instance_at_once() throws Exception {
         Peers.insert(ditto, "orders", Map.of("_id", "1"));
         List<Thread> threads = IntStream.range(0, 4)
                 .mapToObj(i -> Peers.startThread(ditto::close))
@@ -68,7 +68,7 @@ class LifecycleAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void after_close_calls_fail_as_documented_and_handles_are_cancelled() throws Exception {
+    void a_closed_instance_serves_only_its_configuration() throws Exception {
         DittoStoreObserver observer = ditto.getStore().registerObserver("SELECT * FROM orders", result -> {});
         DittoSyncSubscription subscription = ditto.getSync().registerSubscription("SELECT * FROM orders");
         ditto.close();
@@ -132,7 +132,7 @@ class LifecycleAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void a_licence_token_is_accepted_and_a_blank_one_is_not() throws Exception {
+    void only_a_blank_licence_token_is_rejected() throws Exception {
         ditto.setOfflineOnlyLicenseToken("o2d1c2VyX2lk");
         assertThatThrownBy(() -> ditto.setOfflineOnlyLicenseToken(" "))
                 .isInstanceOfSatisfying(

@@ -51,7 +51,7 @@ class LoggerAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void the_export_is_gzip_of_json_lines_from_debug_on_and_returns_its_size() throws Exception {
+    void the_export_is_gzipped_json_lines_from_debug_level_up() throws Exception {
         DittoLog.d("app", "a \"debug\" line");
         DittoLog.v("app", "too little to keep");
         DittoLog.e("app", "an error");
@@ -97,7 +97,7 @@ class LoggerAcceptanceTest extends OneInstance {
 
     @Test
     @Tag("slow")
-    void files_rotate_at_a_megabyte_and_the_oldest_of_fifteen_goes() throws Exception {
+    void rotation_keeps_the_newest_fifteen_log_files() throws Exception {
         String line = "x".repeat(200_000);
         for (int i = 0; i < 90; i++) {
             DittoLog.d("app", line + i);
@@ -166,7 +166,7 @@ class LoggerAcceptanceTest extends OneInstance {
 
     @Test
     @Tag("slow")
-    void without_a_provider_lines_go_to_stderr_and_slf4j_does_not_complain() throws Exception {
+    void without_a_provider_lines_go_to_stderr() throws Exception {
         String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> !entry.contains("logback") && !entry.contains("slf4j-jdk-platform-logging"))
                 .collect(Collectors.joining(File.pathSeparator));

@@ -49,7 +49,7 @@ class ObserversAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void a_busy_listener_misses_intermediate_states_and_gets_the_newest() throws Exception {
+    void a_busy_listener_skips_to_the_newest_state() throws Exception {
         CountDownLatch goOn = new CountDownLatch(1);
         List<Integer> seen = new CopyOnWriteArrayList<>();
         ditto.store.registerObserver(ALL, result -> {

@@ -125,7 +125,7 @@ class PresenceAcceptanceTest {
     }
 
     @Test
-    void a_directly_connected_peer_is_seen_and_disappears_after_stop() throws Exception {
+    void a_direct_peer_is_listed_until_sync_stops() throws Exception {
         till.sync.start();
         kitchen.sync.start();
         Wait.until(() -> remotes(kitchen).size() == 1 && remotes(till).size() == 1);
@@ -215,7 +215,7 @@ class PresenceAcceptanceTest {
 
     @Test
     @Tag("slow")
-    void a_connection_request_handler_allows_and_denies_in_both_directions() throws Exception {
+    void a_request_handler_decides_who_connects_on_either_side() throws Exception {
         List<DittoConnectionRequest> requests = new CopyOnWriteArrayList<>();
         till.presence.setConnectionRequestHandler(request -> {
             requests.add(request);

@@ -57,7 +57,7 @@ class SharedKeyAcceptanceTest {
     }
 
     @Test
-    void peers_with_the_same_key_sync_and_know_each_other_by_their_own_keys() throws Exception {
+    void peers_with_the_same_key_sync() throws Exception {
         String key = key();
         Ditto one = open("one", key);
         Ditto two = open("two", key);
@@ -106,7 +106,7 @@ class SharedKeyAcceptanceTest {
     }
 
     @Test
-    void with_a_key_any_address_will_do_and_nothing_goes_over_it_in_the_clear() throws Exception {
+    void a_peer_with_a_key_may_listen_on_any_address() throws Exception {
         String key = key();
         Ditto one = open("one", key);
         Ditto two = open("two", key);

@@ -72,7 +72,7 @@ class SmallHeapWritesAcceptanceTest {
     /** With this collector only the large allocations fail. In G1 they may leave no region for the loop's small ones. */
     @Test
     @Tag("long")
-    void a_write_that_meets_a_full_heap_has_no_effect_and_the_next_one_succeeds() throws Exception {
+    void a_write_on_a_full_heap_has_no_effect() throws Exception {
         assertExits(Scenario.HEAP_FILLED_BY_THE_APP, 0, "-XX:+UseSerialGC");
     }
 

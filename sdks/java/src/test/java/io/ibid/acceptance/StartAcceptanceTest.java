@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
         + "start is in force.")
 class StartAcceptanceTest extends OneInstance {
     @Test
-    void start_succeeds_without_a_token_is_idempotent_and_safe_from_many_threads() throws Exception {
+    void start_is_idempotent_across_threads() throws Exception {
         ditto.getSync().start();
         ditto.getSync().start();
         List<Thread> threads = IntStream.range(0, 8)
@@ -92,7 +92,7 @@ class StartAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void transport_settings_apply_while_sync_runs_and_bad_ones_show_as_a_condition() throws Exception {
+    void transport_settings_apply_while_sync_runs() throws Exception {
         Ditto other = peers.open("b");
         other.sync.registerSubscription("SELECT * FROM orders");
         ditto.sync.start();
@@ -144,7 +144,7 @@ class StartAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void start_without_a_handler_fails_for_a_server_and_nothing_is_open_then() {
+    void start_for_a_server_fails_without_a_handler() {
         try (Ditto app = DittoFactory.create(Peers.config("shop")
                 .serverConnect("http://127.0.0.1:1")
                 .persistenceDirectory(directory.resolve("app"))
@@ -159,7 +159,7 @@ class StartAcceptanceTest extends OneInstance {
 
     @Test
     @Tag("slow")
-    void nothing_moves_before_start_stop_pauses_and_the_next_start_resumes() throws Exception {
+    void documents_arrive_only_between_start_and_stop() throws Exception {
         Ditto other = peers.open("b");
         Peers.connect(ditto, other);
         other.sync.registerSubscription("SELECT * FROM orders");

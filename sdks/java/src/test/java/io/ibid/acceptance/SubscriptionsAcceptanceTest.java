@@ -121,7 +121,7 @@ class SubscriptionsAcceptanceTest {
     }
 
     @Test
-    void a_cancelled_subscription_keeps_the_data_and_gets_no_more() throws Exception {
+    void a_cancelled_subscription_receives_no_more_documents() throws Exception {
         DittoSyncSubscription cars = ditto.getSync().registerSubscription("SELECT * FROM cars");
         ditto.getSync().registerSubscription("SELECT * FROM signs");
         Peers.insert(sender, "cars", Map.of("_id", 1));

@@ -103,7 +103,7 @@ class SupportBundleAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void a_bad_call_is_refused_and_stores_nothing() {
+    void a_bad_call_is_refused_with_its_cause() {
         Map.of(
                         "EXECUTE system_request_support_bundle()",
                         "expected FUNCTION",

@@ -105,7 +105,7 @@ class SyncStatusAcceptanceTest {
     }
 
     @Test
-    void a_stage_completes_when_a_commit_has_arrived_at_a_peer_and_not_before() throws Exception {
+    void a_stage_completes_only_when_a_peer_has_the_commit() throws Exception {
         String key = ditto.presence.getGraph().getLocalPeer().getPeerKey();
         ditto.sync.registerSubscription("SELECT * FROM cars");
         Wait.until(() -> sender.presence.getGraph().getRemotePeers().size() == 1);

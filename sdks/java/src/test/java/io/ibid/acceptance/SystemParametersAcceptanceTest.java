@@ -33,7 +33,7 @@ class SystemParametersAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void they_reach_what_is_read_at_the_start_and_are_not_stored() {
+    void configured_parameters_last_for_one_opening() {
         Map<String, ?> large = Map.of("text", "x".repeat(5_000));
         DittoConfig config = config(Map.of(
                 "DOCUMENT_SIZE_HARD_LIMIT_BYTES",

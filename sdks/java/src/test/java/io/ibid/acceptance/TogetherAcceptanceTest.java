@@ -37,7 +37,7 @@ class TogetherAcceptanceTest {
     }
 
     @Test
-    void ten_instances_live_in_one_process_and_share_their_documents() throws Exception {
+    void ten_instances_in_one_process_sync() throws Exception {
         List<Ditto> all = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
             all.add(peers.open("peer-" + i));
@@ -55,7 +55,7 @@ class TogetherAcceptanceTest {
 
     @Test
     @Tag("long")
-    void an_instance_of_another_process_gets_a_document_and_answers() throws Exception {
+    void instances_in_two_processes_exchange_documents() throws Exception {
         Ditto here = peers.open("here");
         here.sync.registerSubscription("SELECT * FROM orders");
         Peers.connect(here);

@@ -66,7 +66,7 @@ class TransactionsAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void cancelling_frees_the_write_lock_and_never_calls_a_function_that_waits() throws Exception {
+    void a_cancelled_transaction_has_no_effect() throws Exception {
         CompletableFuture<DittoQueryResult> written = new CompletableFuture<>();
         var running = ditto.getStore()
                 .<String>transaction(tx -> tx.execute(insert("1"))
@@ -254,7 +254,7 @@ class TransactionsAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void commit_ids_can_be_read_after_the_commit_and_not_before() throws Exception {
+    void a_commit_id_is_available_only_after_the_commit() throws Exception {
         AtomicReference<DittoQueryResult> kept = new AtomicReference<>();
         Peers.await(ditto.getStore()
                 .transaction(tx -> tx.executeRaw(insert("1")).thenApply(result -> {
@@ -268,7 +268,7 @@ class TransactionsAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void observers_see_nothing_before_the_commit_and_then_everything() throws Exception {
+    void observers_see_a_transaction_all_at_once() throws Exception {
         List<Integer> seen = new CopyOnWriteArrayList<>();
         ditto.store.registerObserver(
                 "SELECT * FROM orders", result -> seen.add(result.getItems().size()));
@@ -285,7 +285,7 @@ class TransactionsAcceptanceTest extends OneInstance {
 
     @Test
     @Tag("slow")
-    void a_function_that_never_ends_is_rolled_back_and_lets_others_write() throws Exception {
+    void a_function_that_never_ends_is_rolled_back() throws Exception {
         ditto.store.execute("ALTER SYSTEM SET transaction_idle_timeout_seconds = 1");
         CompletionStage<DittoTransaction.Result<Integer>> endless = ditto.getStore()
                 .transaction(tx -> tx.execute(insert("1"))
@@ -323,7 +323,7 @@ class TransactionsAcceptanceTest extends OneInstance {
 
     @Test
     @Tag("long")
-    void close_waits_ten_seconds_for_a_transaction_and_then_rolls_it_back() throws Exception {
+    void close_rolls_back_a_transaction_after_ten_seconds() throws Exception {
         CountDownLatch inside = new CountDownLatch(1);
         CompletionStage<DittoTransaction.Result<Integer>> endless = ditto.getStore()
                 .transaction(tx -> tx.execute(insert("1")).thenCompose(done -> {

@@ -135,7 +135,7 @@ class UnobservedFailuresTest extends OneInstance {
     }
 
     @Test
-    void dropped_failures_are_logged_sparingly_and_without_arguments() {
+    void dropped_failures_are_logged_sparingly() {
         String statement = "INSERT INTO t DOCUMENTS ({'_id': :id})";
         ditto.store.execute(statement, Map.of("id", "secret"));
         try (LogLines log = new LogLines("io.ibid.statements")) {

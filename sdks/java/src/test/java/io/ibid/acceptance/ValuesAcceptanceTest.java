@@ -52,7 +52,7 @@ class ValuesAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void times_are_text_of_a_fixed_width_and_are_read_from_it() {
+    void times_round_trip_as_text_of_a_fixed_width() {
         LocalDate day = LocalDate.of(2026, 3, 15);
         Shift shift = new Shift(AT, day, day.atTime(9, 0), LocalTime.NOON, Duration.ofHours(8));
         assertThat(value(shift))
@@ -71,7 +71,7 @@ class ValuesAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void a_date_stays_milliseconds_and_both_classes_read_both_forms() {
+    void dates_and_instants_read_each_others_stored_form() {
         Old old = new Old(Date.from(AT));
         assertThat(value(old).asDictionary().get("at").asLong()).isEqualTo(AT.toEpochMilli());
         assertThat(value(new java.sql.Timestamp(7)).asLong()).isEqualTo(7);

@@ -25,7 +25,7 @@ class CollectionAttachmentTest {
     Path directory;
 
     @Test
-    void a_collection_takes_attachments_in_and_gives_them_back_by_their_tokens() throws Exception {
+    void a_collection_fetches_an_attachment_by_its_token() throws Exception {
         Path file = Files.writeString(directory.resolve("ensign.txt"), "a flag");
         try (Ditto ditto = DittoFactory.create(new DittoConfig.Builder("flags")
                 .persistenceDirectory(directory.resolve("a"))

@@ -109,7 +109,7 @@ class CollectionTest {
     }
 
     @Test
-    void documents_are_found_sorted_and_cut() {
+    void a_query_returns_the_requested_page_of_its_matches() {
         for (int i = 0; i < 10; i++) {
             cars.upsert(Map.of("_id", i, "color", i % 2 == 0 ? "red" : "blue", "owner", Map.of("age", 9 - i / 3)));
         }
@@ -144,7 +144,7 @@ class CollectionTest {
     }
 
     @Test
-    void paths_read_what_is_there_and_stand_in_for_what_is_not() {
+    void a_path_reads_its_value_or_a_default() {
         cars.upsert(Map.of(
                 "_id",
                 1,
@@ -240,7 +240,7 @@ class CollectionTest {
     }
 
     @Test
-    void an_update_that_throws_changes_nothing_and_the_exception_comes_out() {
+    void an_update_that_throws_changes_nothing() {
         cars.upsert(Map.of("_id", 1, "color", "red"));
         assertThatThrownBy(() -> cars.findAll().update(documents -> {
                     documents.getFirst().get("color").set("blue");
@@ -261,7 +261,7 @@ class CollectionTest {
     }
 
     @Test
-    void one_document_is_updated_removed_and_evicted() {
+    void an_operation_by_id_reports_whether_it_had_an_effect() {
         cars.upsert(Map.of("_id", 1, "color", "red"));
         cars.upsert(Map.of("_id", 2, "color", "red"));
         assertThat(cars.findById(1).update(car -> car.get("color").set("blue")))
@@ -297,7 +297,7 @@ class CollectionTest {
     }
 
     @Test
-    void a_counter_begins_at_nothing_and_keeps_what_it_has_counted() {
+    void a_counter_keeps_its_count_until_it_is_set_anew() {
         DittoDocumentId id =
                 cars.upsert(Map.of("_id", 1, "views", new DittoCounter(), "by", Map.of("day", new DittoCounter())));
         assertThat(car(1)).containsEntry("views", 0.0).containsEntry("by", Map.of("day", 0.0));
@@ -317,7 +317,7 @@ class CollectionTest {
     }
 
     @Test
-    void a_write_transaction_is_atomic_and_reports_its_writes() {
+    void a_write_transaction_is_atomic() {
         cars.upsert(Map.of("_id", 1, "color", "red"));
         cars.upsert(Map.of("_id", 2, "color", "blue"));
         cars.upsert(Map.of("_id", 3, "color", "grey"));

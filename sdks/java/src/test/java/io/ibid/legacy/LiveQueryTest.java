@@ -184,7 +184,7 @@ class LiveQueryTest {
 
     @Test
     @Tag("slow")
-    void with_the_signal_nothing_comes_before_it_and_then_the_newest_state() throws Exception {
+    void the_newest_state_arrives_only_after_the_signal() throws Exception {
         BlockingQueue<DittoSignalNextCallback> signals = new LinkedBlockingQueue<>();
         DittoLiveQuery live = cars.findAll().observeLocalWithNextSignal((documents, event, signalNext) -> {
             signals.add(signalNext); // first: the test continues as soon as it sees the call

@@ -43,7 +43,7 @@ class EndingMainTest {
     }
 
     @Test
-    void a_main_that_returns_stores_its_writes_and_logs_the_failed_one() throws Exception {
+    void a_main_that_returns_loses_no_write_silently() throws Exception {
         assertAllStored(Ending.RETURN);
     }
 
@@ -65,7 +65,7 @@ class EndingMainTest {
     @Tag("long")
     @ParameterizedTest
     @EnumSource(names = {"WRITE_FOR_EVER", "OVERLAP_FOR_EVER", "STUCK", "CLOSE_STUCK"})
-    void a_program_whose_writes_never_finish_ends_and_reports_them(Ending ending) throws Exception {
+    void an_exit_reports_writes_that_never_finish(Ending ending) throws Exception {
         assertThat(run(ending)).contains("may be lost");
         assertThat(stored()).isGreaterThanOrEqualTo(WRITES);
     }

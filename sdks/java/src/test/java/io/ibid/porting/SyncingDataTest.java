@@ -79,7 +79,7 @@ class SyncingDataTest {
     }
 
     @Test
-    void a_subscription_receives_and_a_live_query_shows_it() throws Exception {
+    void a_live_query_shows_what_a_subscription_receives() throws Exception {
         ditto.startSync();
         // Register live query to update UI
         subscription = ditto.store.collection("cars").find("color == 'red'").subscribe();
@@ -135,7 +135,7 @@ class SyncingDataTest {
     }
 
     @Test
-    void evict_forgets_here_and_while_a_subscription_selects_it_it_comes_back() throws Exception {
+    void an_evicted_document_returns_only_if_subscribed() throws Exception {
         ditto.startSync();
         DittoCollection collection = ditto.collection("cars");
         DittoSubscription bobs = collection.find("owner == 'Bob'").subscribe();
@@ -293,7 +293,7 @@ class SyncingDataTest {
 
     @Test
     @Tag("slow")
-    void increments_of_two_peers_add_up_and_each_sees_the_other() throws Exception {
+    void increments_of_two_peers_add_up() throws Exception {
         BlockingQueue<List<DittoRemotePeer>> peers = new LinkedBlockingQueue<>();
         DittoPeersObserver observer = ditto.observePeers(peers::add);
         assertThat(peers.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEmpty();

@@ -31,7 +31,7 @@ class CborKindsTest {
     }
 
     @Test
-    void integers_are_read_where_they_fit_and_refused_one_beyond() throws Exception {
+    void integers_are_read_only_into_types_that_they_fit() throws Exception {
         assertThat(DittoCborSerializable.of(127).asByte()).isEqualTo(Byte.MAX_VALUE);
         assertThat(DittoCborSerializable.of(128).asByteOrNull()).isNull();
         assertThat(DittoCborSerializable.of(-129).asByteOrNull()).isNull();
@@ -103,7 +103,7 @@ class CborKindsTest {
     }
 
     @Test
-    void nullable_accessors_give_null_for_null_and_throw_for_another_type() throws Exception {
+    void nullable_accessors_accept_only_their_type_or_null() throws Exception {
         DittoCborSerializable.Dictionary value = DittoCborSerializable.buildDictionary()
                 .put("n", 1)
                 .put("none", DittoCborSerializable.nullValue())
@@ -208,7 +208,7 @@ class CborKindsTest {
 
     @Test
     @Tag("slow")
-    void fields_that_a_class_lacks_are_ignored_and_a_mismatch_is_named() throws Exception {
+    void a_class_needs_only_its_own_fields_to_match() throws Exception {
         assertThat(DittoCborSerializable.fromJsonString("{\"_id\":\"1\",\"kw\":3}")
                         .as(Engine.class)
                         .kw())

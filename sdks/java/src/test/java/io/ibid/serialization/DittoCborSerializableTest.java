@@ -25,7 +25,7 @@ class DittoCborSerializableTest {
             .build();
 
     @Test
-    void the_get_of_a_dictionary_gives_values_and_the_get_of_a_map_plain_objects() throws Exception {
+    void the_static_type_decides_whether_get_unwraps_a_value() throws Exception {
         assertThat(CAR.get("make").asString()).isEqualTo("Toyota");
         assertThat(CAR.get("engine").asDictionary().get("kw").asInt()).isEqualTo(90);
         Map<String, Object> plain = CAR;
@@ -42,7 +42,7 @@ class DittoCborSerializableTest {
     }
 
     @Test
-    void a_missing_key_reads_as_null_and_contains_key_distinguishes_it() {
+    void a_missing_key_reads_as_null() {
         assertThat(CAR.get("absent")).isInstanceOf(DittoCborSerializable.NullValue.class);
         assertThat(CAR.containsKey("absent")).isFalse();
         assertThat(CAR.containsKey("owner")).isTrue();
@@ -88,7 +88,7 @@ class DittoCborSerializableTest {
     }
 
     @Test
-    void a_dictionary_equals_another_by_value_and_a_map_by_its_plain_objects() {
+    void a_dictionary_is_compared_by_value() {
         DittoCborSerializable.Dictionary integer = DittoCborSerializable.of(Map.of("a", 1));
         assertThat(integer).isEqualTo(DittoCborSerializable.of(Map.of("a", 1L)));
         assertThat(integer).isNotEqualTo(DittoCborSerializable.of(Map.of("a", 1.0)));
@@ -135,7 +135,7 @@ class DittoCborSerializableTest {
     }
 
     @Test
-    void arrays_iterate_over_values_and_nest() throws Exception {
+    void an_array_holds_nested_values() throws Exception {
         DittoCborSerializable.Array array = DittoCborSerializable.buildArray()
                 .add(1)
                 .add(DittoCborSerializable.buildArray().add("x").build())

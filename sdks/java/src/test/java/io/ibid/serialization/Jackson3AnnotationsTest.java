@@ -341,7 +341,7 @@ class Jackson3AnnotationsTest {
 
     @ParameterizedTest
     @MethodSource("annotated")
-    void an_object_is_stored_as_jackson_3_writes_it_and_reads_back(Object object) {
+    void an_object_round_trips_in_the_form_of_jackson_3(Object object) {
         String written = JsonMapper.shared().writeValueAsString(object);
         assertThat(PlainValues.valueOf(object)).isEqualTo(json(written));
         assertThat((Object) read(written, object.getClass()))
@@ -350,7 +350,7 @@ class Jackson3AnnotationsTest {
     }
 
     @Test
-    void reading_refines_types_and_runs_a_converter_of_the_class() {
+    void reading_obeys_the_deserialize_annotations() {
         assertThat(read("{'names':['a']}", Refined.class).names()).isInstanceOf(TreeSet.class);
         assertThat(read("{'text':' a '}", Trimmed.class).text()).isEqualTo("a");
     }
@@ -410,7 +410,7 @@ class Jackson3AnnotationsTest {
     }
 
     @Test
-    void the_values_of_release_0_5_0_still_read_and_others_fail() {
+    void the_values_of_release_0_5_0_still_read() {
         assertThat(read("{'one':{'cents':450}}", Prices.class).one()).isEqualTo(new Euros(450));
         assertThat(read("{'others':['2026-03-14']}", Days.class).others()).containsExactly(LocalDate.of(2026, 3, 14));
         assertThat(read("{'tags':['a'],'rows':[['b']]}", Tagged.class))

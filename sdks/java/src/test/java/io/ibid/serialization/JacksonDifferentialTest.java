@@ -253,7 +253,7 @@ class JacksonDifferentialTest {
 
     @ParameterizedTest
     @MethodSource("usualValues")
-    void a_value_is_stored_as_jackson_writes_it_and_reads_back(Box<?> box) throws IOException {
+    void a_value_round_trips_in_the_form_of_jackson(Box<?> box) throws IOException {
         Object value = box.content();
         assertThat(storedEverywhere(value, JACKSON.writeValueAsString(value)).as(value.getClass()))
                 .usingRecursiveComparison()
@@ -277,7 +277,7 @@ class JacksonDifferentialTest {
     }
 
     @Test
-    void a_tree_is_stored_as_its_library_writes_it_and_reads_back() throws Exception {
+    void a_tree_round_trips_in_the_form_of_its_library() throws Exception {
         JsonNode two = JACKSON.readTree(JSON);
         var three = tools.jackson.databind.json.JsonMapper.shared().readTree(JSON);
         JsonElement gson = JsonParser.parseString(JSON);
@@ -419,7 +419,7 @@ class JacksonDifferentialTest {
     }
 
     @Test
-    void a_whole_float_reads_into_every_integer_type_and_a_fraction_into_none() {
+    void a_float_reads_into_an_integer_type_only_if_exact() {
         Map<String, String> shapes = Map.of(
                 "tiny",
                 "#",

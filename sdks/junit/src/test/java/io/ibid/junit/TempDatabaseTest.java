@@ -74,7 +74,7 @@ final class TempDatabaseTest {
     }
 
     @Test
-    void parallel_tests_are_isolated_and_leave_nothing_behind() {
+    void parallel_tests_each_get_a_temporary_database() {
         assertThat(failures(Parallel.class)).isEmpty();
         assertThat(OPENED).hasSize(10).allSatisfy(ditto -> {
             assertThat(ditto.isClosed()).isTrue();

@@ -29,7 +29,7 @@ final class PatternsTest {
             {"$above": 1, "$below": 3} | 2          | 3
             {"$above": 1}       | 1.5               | 1
             """)
-    void a_pattern_matches_one_value_and_not_the_other(String pattern, String matching, String other) {
+    void a_pattern_tells_a_matching_value_from_another(String pattern, String matching, String other) {
         assertThat(Patterns.matches(plain(pattern), plain(matching))).isTrue();
         assertThat(Patterns.matches(plain(pattern), plain(other))).isFalse();
     }

@@ -171,7 +171,7 @@ final class IbidAutoConfigurationTest {
     }
 
     @Test
-    void an_offline_database_is_up_and_does_not_delay_the_shutdown() throws IOException {
+    void an_offline_database_is_up_until_its_context_closes() throws IOException {
         app(absentServer(), "login.token=secret", "sync.shutdown-timeout=1h").run(context -> {
             context.getBean(Ditto.class).store.execute(ADD);
             MeterRegistry meters = new SimpleMeterRegistry();

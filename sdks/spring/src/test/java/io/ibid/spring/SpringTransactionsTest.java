@@ -54,7 +54,7 @@ final class SpringTransactionsTest {
     }
 
     @Test
-    void each_form_of_a_write_fails_and_names_the_alternative() {
+    void each_form_of_a_write_fails_with_the_alternative() {
         List<Consumer<Ditto>> writes = List.of(
                 ditto -> ditto.store.execute(ADD),
                 ditto -> ditto.store.execute("PROFILE " + ADD),

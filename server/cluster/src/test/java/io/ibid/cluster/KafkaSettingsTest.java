@@ -44,7 +44,7 @@ class KafkaSettingsTest {
     }
 
     @Test
-    void a_provider_s_file_is_accepted_and_what_has_no_effect_is_named() {
+    void settings_without_effect_only_cause_warnings() {
         Map<String, String> given = Map.of("acks", "-1", "bootstrap.servers", "other:9092", "sasl.mechanisms", "PLAIN");
 
         assertThat(KafkaSettings.of(BROKER, given).warnings())

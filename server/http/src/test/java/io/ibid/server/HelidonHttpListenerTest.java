@@ -35,7 +35,7 @@ final class HelidonHttpListenerTest {
     }
 
     @Test
-    void a_generated_key_is_told_at_the_first_start_only_and_stays_valid() throws Exception {
+    void a_generated_key_stays_valid_until_one_is_given() throws Exception {
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(directory, "demo"))) {
             String key;
             try (HttpServer server = start(database, null)) {

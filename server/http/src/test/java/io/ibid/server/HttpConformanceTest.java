@@ -85,7 +85,7 @@ final class HttpConformanceTest {
     }
 
     @Test
-    void a_websocket_opens_in_any_spelling_and_gets_a_pong_for_a_ping() throws IOException {
+    void a_websocket_in_any_spelling_answers_a_ping() throws IOException {
         try (RawConnection socket = upgrade("WebSocket")) {
             socket.send("\u0089\u0082\0\0\0\0hi");
             StringBuilder received = new StringBuilder();

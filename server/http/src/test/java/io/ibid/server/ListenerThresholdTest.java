@@ -25,12 +25,12 @@ class ListenerThresholdTest {
         ThresholdCoverage coverage = new ThresholdCoverage();
         try (Tuning.Scope scope = Tuning.production().recordingTo(coverage).install()) {
             TlsTest tls = new TlsTest();
-            tls.changed_files_are_reloaded_and_bad_ones_keep_the_old_certificate(folder.resolve("files"));
+            tls.changed_certificate_files_are_reloaded_only_if_valid(folder.resolve("files"));
             tls.an_issued_certificate_is_renewed_long_before_it_expires(folder.resolve("issued"));
-            tls.plain_http_is_told_to_use_tls_and_stalled_handshakes_are_closed(folder.resolve("stalled"));
-            new HandshakeQueueTest().a_connection_that_waits_too_long_is_refused_and_blocks_no_other();
+            tls.a_connection_without_a_tls_handshake_is_turned_away(folder.resolve("stalled"));
+            new HandshakeQueueTest().a_connection_that_waits_too_long_is_refused();
             new HandshakeQueueTest().a_backlog_delays_a_handshake_but_not_for_ever();
-            new TokenBucketsTest().buckets_refill_and_the_quietest_client_is_forgotten();
+            new TokenBucketsTest().buckets_limit_the_rate_of_recent_clients();
             AttachmentUploadTest.start(folder.resolve("uploads"));
             try {
                 new AttachmentUploadTest().an_upload_above_the_limit_gets_413();

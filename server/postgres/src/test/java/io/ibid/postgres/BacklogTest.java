@@ -117,7 +117,7 @@ class BacklogTest extends BacklogFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 1 << 20})
-    void only_the_refused_write_of_a_document_is_undone_and_listed(int pushBytes) throws Exception {
+    void only_the_refused_write_of_a_document_is_undone(int pushBytes) throws Exception {
         try (Tuning.Scope scope = pushing(pushBytes)) {
             sql("""
                     CREATE TABLE t (id int PRIMARY KEY, note text, price int DEFAULT 1 CHECK (price > 0), n int UNIQUE);
@@ -356,7 +356,7 @@ class BacklogTest extends BacklogFixture {
 
     @Test
     @Tag("long")
-    void many_inserts_pass_twice_and_a_trigger_sees_each_after_the_last() throws Exception {
+    void bulk_inserts_have_the_effect_of_single_inserts() throws Exception {
         sql("""
                 CREATE TABLE t (id int PRIMARY KEY, n int CHECK (n > 0)); CREATE TABLE u (LIKE t INCLUDING ALL);
                 CREATE TABLE seen (id bigint);

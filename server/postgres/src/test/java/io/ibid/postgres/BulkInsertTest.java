@@ -30,7 +30,7 @@ class BulkInsertTest extends ConnectorFixture {
     }
 
     @Test
-    void an_existing_row_is_updated_and_a_bad_one_is_rejected_alone() throws Exception {
+    void a_conflicting_or_bad_row_does_not_fail_its_batch() throws Exception {
         sql(STOCK + "ALTER TABLE stock ADD CHECK (note <> '200')");
         connect("stock");
         connectors.close();

@@ -161,7 +161,7 @@ class ConnectedUndoTest extends ConnectorFixture {
     }
 
     @Test
-    void a_cascade_comes_back_and_a_later_deletion_stays() throws Exception {
+    void an_undo_restores_only_the_rows_that_its_cascade_deleted() throws Exception {
         connectTables(FAMILY, FAMILY_OPTIONS);
         make("ibid DELETE FROM orders WHERE _id.id = 1");
         run("DELETE FROM lines WHERE id = 3");
@@ -204,7 +204,7 @@ class ConnectedUndoTest extends ConnectorFixture {
     }
 
     @Test
-    void each_table_is_refused_with_its_reason_and_the_others_can_be_undone() throws Exception {
+    void an_undo_is_refused_table_by_table() throws Exception {
         Map<String, String> reasons = Map.of(
                 "sales",
                 "the table is a log",
@@ -245,7 +245,7 @@ class ConnectedUndoTest extends ConnectorFixture {
     }
 
     @Test
-    void a_refusal_names_all_that_forcing_accepts_and_does_not_blame_the_children() throws Exception {
+    void a_refusal_names_exactly_what_forcing_accepts() throws Exception {
         connectTables(
                 FAMILY + "CREATE TABLE views (parent int REFERENCES orders ON DELETE SET NULL);"
                         + trigger("orders", "NEW.shop = 0"),
@@ -330,7 +330,7 @@ class ConnectedUndoTest extends ConnectorFixture {
 
     @Test
     @Tag("long")
-    void a_later_edit_of_the_backend_stays_and_a_halted_connector_is_refused() throws Exception {
+    void an_undo_keeps_a_later_edit_of_the_backend() throws Exception {
         connectTables(STOCKED, COUNTER);
         make("ibid UPDATE stock SET note = 'x' WHERE true");
         run("UPDATE stock SET note = 'office' WHERE id = 1");

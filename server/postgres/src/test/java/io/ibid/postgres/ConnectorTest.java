@@ -80,7 +80,7 @@ class ConnectorTest extends ConnectorFixture {
     }
 
     @Test
-    void each_kind_of_rejected_change_is_undone_and_listed() throws Exception {
+    void each_kind_of_rejected_change_is_undone() throws Exception {
         sql(STOCK + """
                 CREATE TABLE prices (id int PRIMARY KEY, cents int);
                 CREATE TABLE holds (id int PRIMARY KEY, item int REFERENCES stock);
@@ -279,7 +279,7 @@ class ConnectorTest extends ConnectorFixture {
     }
 
     @Test
-    void a_row_that_no_document_can_hold_is_listed_and_stops_nothing() throws Exception {
+    void a_row_that_no_document_can_hold_is_rejected_alone() throws Exception {
         sql("CREATE TABLE notes (id text PRIMARY KEY, body text)");
         connect("notes");
         sql("INSERT INTO notes VALUES ('large', repeat('x', 6000000)), (repeat('k', 20000), ''), ('small', '')");
@@ -301,7 +301,7 @@ class ConnectorTest extends ConnectorFixture {
     }
 
     @Test
-    void a_barred_host_gets_nothing_and_a_new_address_needs_the_password() throws Exception {
+    void the_password_goes_only_to_an_approved_address() throws Exception {
         sql(STOCK);
         connect("stock");
         assertThatThrownBy(() ->
@@ -364,7 +364,7 @@ class ConnectorTest extends ConnectorFixture {
     }
 
     @Test
-    void a_list_is_its_stored_map_in_postgres_and_merges_with_the_edits_made_there() throws Exception {
+    void a_list_merges_with_edits_of_its_map_in_postgres() throws Exception {
         sql("CREATE TABLE things (id int PRIMARY KEY, items jsonb); INSERT INTO things VALUES (1, NULL)");
         connect("things");
         dql("ALTER SYSTEM SET schema = 'COLLECTION things (items LIST (ok BOOLEAN, n COUNTER))'");
@@ -545,7 +545,7 @@ class ConnectorTest extends ConnectorFixture {
 
     @Test
     @Tag("long")
-    void a_forgotten_transaction_is_reported_and_makes_the_push_lock_no_table() throws Exception {
+    void a_forgotten_transaction_delays_only_its_locked_row() throws Exception {
         try (Tuning.Scope scope =
                         Tuning.production().with(CONNECTOR_PATIENCE_MS, 3_000).install();
                 Connection other = session();
@@ -611,7 +611,7 @@ class ConnectorTest extends ConnectorFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 1 << 20})
-    void keeping_ibid_deletes_a_referenced_row_and_reuses_its_unique_value(int pushBytes) throws Exception {
+    void keeping_ibid_can_replace_a_referenced_unique_row(int pushBytes) throws Exception {
         try (Tuning.Scope scope =
                 Tuning.production().with(CONNECTOR_PUSH_BYTES, pushBytes).install()) {
             sql("""

@@ -52,7 +52,7 @@ class HostingTest extends ConnectorFixture {
             RESET search_path""";
 
     @Test
-    void no_planted_function_runs_and_triggers_keep_their_path() throws Exception {
+    void the_connector_runs_no_planted_function() throws Exception {
         sql("""
                 CREATE ROLE ibid LOGIN REPLICATION PASSWORD 'secret';
                 CREATE TABLE stock (id text PRIMARY KEY, shelf int CHECK (shelf >= 0), extra jsonb);
@@ -127,7 +127,7 @@ class HostingTest extends ConnectorFixture {
     }
 
     @Test
-    void the_parameters_of_an_address_reach_postgres_and_an_unsafe_one_is_rejected() throws Exception {
+    void the_parameters_of_an_address_take_effect() throws Exception {
         String query = "?application_name=till&connect_timeout=20&options=-c%20work_mem%3D5MB&channel_binding=prefer";
         try (Connection connection = ConnectorSettings.parse(new Fields(request(LocalPostgres.USER, "postgres", query)))
                 .connect()) {

@@ -143,7 +143,7 @@ class MigrationTest extends ConnectorFixture {
     }
 
     @Test
-    void a_table_that_cannot_be_followed_pauses_alone_and_resumes() throws Exception {
+    void a_table_pauses_alone_while_it_cannot_be_followed() throws Exception {
         sql(TABLES);
         connect("t", "other");
         sql("ALTER PUBLICATION ibid_shop DROP TABLE t; UPDATE t SET n = 0");
@@ -208,7 +208,7 @@ class MigrationTest extends ConnectorFixture {
     }
 
     @Test
-    void a_table_that_is_gone_needs_no_operator_and_its_replacement_is_followed() throws Exception {
+    void the_replacement_of_a_dropped_table_is_followed() throws Exception {
         sql(TABLES);
         connect("t", "other");
         sql("CREATE TABLE copy AS TABLE t; DROP TABLE t");
@@ -313,7 +313,7 @@ class MigrationTest extends ConnectorFixture {
 
     @Test
     @Tag("long")
-    void partitions_come_and_go() throws Exception {
+    void documents_follow_changes_of_partitions() throws Exception {
         sql("""
                 CREATE TABLE p (id int PRIMARY KEY, n int, body text) PARTITION BY LIST (id);
                 CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1); CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2);
@@ -419,7 +419,7 @@ class MigrationTest extends ConnectorFixture {
     }
 
     @Test
-    void an_update_removes_adds_and_changes_tables() throws Exception {
+    void an_update_reconfigures_the_connected_tables() throws Exception {
         sql(TABLES + STOCK + "INSERT INTO stock VALUES (1, 10); INSERT INTO other VALUES (1)");
         connect("t", "other");
         sql("DROP TABLE other");

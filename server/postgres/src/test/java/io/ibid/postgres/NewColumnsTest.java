@@ -48,7 +48,7 @@ class NewColumnsTest extends ConnectorFixture {
     }
 
     @Test
-    void a_secret_stays_hidden_if_its_column_swaps_names_with_another_and_back() throws Exception {
+    void a_secret_stays_hidden_when_columns_swap_names() throws Exception {
         connectWith(OMIT);
         sql("ALTER TABLE t ADD note text; UPDATE t SET note = 'open'");
         allow("t.note");
@@ -90,7 +90,7 @@ class NewColumnsTest extends ConnectorFixture {
 
     @Test
     @Tag("long")
-    void a_column_that_takes_an_omitted_name_leaves_documents_and_rejections() throws Exception {
+    void a_column_that_takes_an_omitted_name_is_purged() throws Exception {
         connectWith(OMIT);
         sql("ALTER TABLE t ADD x text; UPDATE t SET x = pay");
         allow("t.x");
@@ -113,7 +113,7 @@ class NewColumnsTest extends ConnectorFixture {
     }
 
     @Test
-    void the_log_does_not_reveal_a_column_that_came_and_went() throws Exception {
+    void the_log_does_not_reveal_a_short_lived_column() throws Exception {
         connectWith("{}");
         connectors.close();
         sql("ALTER TABLE t ADD brief text; UPDATE t SET brief = 'classified', n = 2");

@@ -79,7 +79,7 @@ class OperationalFaultsTest extends ConnectorFixture {
     }
 
     @Test
-    void a_dropped_slot_is_replaced_and_pending_writes_arrive() throws Exception {
+    void a_dropped_slot_is_replaced_without_losing_writes() throws Exception {
         stop();
         sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots; UPDATE t SET n = 2");
         dql("INSERT INTO t DOCUMENTS ({'_id':2,'n':5})");
@@ -116,7 +116,7 @@ class OperationalFaultsTest extends ConnectorFixture {
     }
 
     @Test
-    void a_deletion_refuses_unconfirmed_writes_and_lists_them_if_it_is_forced() throws Exception {
+    void a_deletion_gives_up_unconfirmed_writes_only_if_forced() throws Exception {
         sql("ALTER TABLE t ADD FOREIGN KEY (n) REFERENCES t");
         dql("INSERT INTO t DOCUMENTS ({'_id':2,'n':9})");
         awaitDocuments("SELECT state FROM connector_rejections", "{'state':'waiting'}");
@@ -196,7 +196,7 @@ class OperationalFaultsTest extends ConnectorFixture {
 
     /** PeerDB-io/peerdb 1512 and rocicorp/mono 6194. */
     @Test
-    void an_added_column_has_its_first_default_and_reveals_no_omitted_one() throws Exception {
+    void an_added_column_has_its_first_default() throws Exception {
         sql(
                 "ALTER TABLE t ADD m int NULL DEFAULT 1; ALTER TABLE t ALTER m SET DEFAULT 2; ALTER TABLE t ALTER pay TYPE varchar(20)");
         allow("t.m");

@@ -61,7 +61,7 @@ class ReplicaIdentityTest extends ConnectorFixture {
 
     @Test
     @Tag("long")
-    void a_tenant_table_may_have_and_gain_generated_columns() throws Exception {
+    void a_tenant_table_may_have_generated_columns() throws Exception {
         sql("""
                 CREATE TABLE t (id int PRIMARY KEY, shop text, n int, twice int GENERATED ALWAYS AS (2 * n) STORED);
                 ALTER TABLE t REPLICA IDENTITY FULL; INSERT INTO t VALUES (1, 'a', 1), (2, 'a', 2), (3, 'a', 3)""");

@@ -127,7 +127,7 @@ class RollbackTest extends BacklogFixture {
 
     @Test
     @Tag("long")
-    void crashes_of_either_side_cause_no_halt_and_the_slot_follows() throws Exception {
+    void crashes_of_either_side_cause_no_halt() throws Exception {
         for (int round = 0; round < 3; round++) {
             sell(1, 1);
             settle();
@@ -187,7 +187,7 @@ class RollbackTest extends BacklogFixture {
     }
 
     @Test
-    void the_pushes_that_postgres_has_lost_are_listed_and_their_retry_adds() throws Exception {
+    void the_pushes_that_postgres_has_lost_can_be_retried() throws Exception {
         sell(1, 1);
         settle();
         postgres.snapshot();
@@ -245,7 +245,7 @@ class RollbackTest extends BacklogFixture {
     @ParameterizedTest
     @Tag("long")
     @ValueSource(booleans = {false, true})
-    void a_restored_dump_halts_if_it_lacks_a_push_and_is_otherwise_read_again(boolean losesPush) throws Exception {
+    void a_restored_dump_halts_only_if_it_lacks_a_push(boolean losesPush) throws Exception {
         Path dump = backup.resolve("dump.sql");
         assertThat(postgres.client("pg_dump", "postgres", "--clean", "--file=" + dump)
                         .start()
@@ -275,7 +275,7 @@ class RollbackTest extends BacklogFixture {
     }
 
     @Test
-    void writes_that_were_pending_at_a_restore_arrive_once_and_in_their_order() throws Exception {
+    void writes_pending_at_a_restore_arrive_once_in_order() throws Exception {
         restoreWithPendingWrites(true, false);
     }
 
@@ -375,7 +375,7 @@ class RollbackTest extends BacklogFixture {
 
     @Test
     @Tag("long")
-    void the_writes_beyond_the_retention_are_listed_and_their_retry_adds() throws Exception {
+    void the_writes_beyond_the_retention_can_be_retried() throws Exception {
         connectors.update("shop", json("{'retentionBytes':1048576}"), Role.ADMIN);
         sell(1, 7);
         write("INSERT INTO sales DOCUMENTS ({'_id': 'b'})");
@@ -604,7 +604,7 @@ class RollbackTest extends BacklogFixture {
     }
 
     @Test
-    void a_deletion_that_returns_as_a_husk_is_listed_and_does_not_stall_the_push() throws Exception {
+    void a_deletion_that_returns_as_a_husk_is_listed() throws Exception {
         backUp(true);
         write("INSERT INTO stock DOCUMENTS ({'_id': 4})");
         settle();

@@ -93,7 +93,7 @@ class TableOptionsTest extends ConnectorFixture {
     }
 
     @Test
-    void a_uuid_is_the_id_and_postgres_fills_the_primary_key() throws Exception {
+    void a_uuid_id_leaves_the_primary_key_to_postgres() throws Exception {
         sql("CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, uid uuid UNIQUE, n int)");
         connectWith("{'id':'uid'}");
         dql("INSERT INTO t DOCUMENTS ({'_id':'" + UUID + "1','n':1})");
@@ -171,7 +171,7 @@ class TableOptionsTest extends ConnectorFixture {
     }
 
     @Test
-    void author_columns_name_the_last_writer_and_reject_forgeries() throws Exception {
+    void author_columns_name_the_true_last_writer() throws Exception {
         sql("""
                 CREATE TABLE t (id int PRIMARY KEY, n int, who text, how text, received timestamptz, written timestamptz);
                 INSERT INTO t VALUES (1, 1), (2, 2)""");
@@ -236,7 +236,7 @@ class TableOptionsTest extends ConnectorFixture {
     }
 
     @Test
-    void a_publication_may_list_columns_and_a_table_need_not_log_its_old_rows() throws Exception {
+    void a_table_published_with_a_column_list_syncs() throws Exception {
         sql("""
                 CREATE TABLE t (id int PRIMARY KEY, n int, body text, password text);
                 ALTER TABLE t ALTER body SET STORAGE EXTERNAL; INSERT INTO t VALUES (1, 1, repeat('x', 9000), 'secret')""");

@@ -162,7 +162,7 @@ class WaitingTest extends ConnectorFixture {
 
     @Test
     @Tag("long")
-    void a_write_is_rejected_when_its_time_is_over_and_the_one_behind_it_passes() throws Exception {
+    void a_write_that_waits_too_long_yields_to_the_next() throws Exception {
         sql(SHOP);
         connect("stock");
         assertThatThrownBy(() -> connectors.update("shop", json("{'waitSeconds':0}"), Role.ADMIN))

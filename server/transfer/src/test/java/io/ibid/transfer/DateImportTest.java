@@ -177,7 +177,7 @@ class DateImportTest {
             false ¦ 555-12-2026
             false ¦ 12 Main 2026
             """)
-    void without_the_option_the_text_stays_and_dates_give_a_warning(boolean warns, String cells) throws IOException {
+    void without_the_option_dates_stay_text_with_a_warning(boolean warns, String cells) throws IOException {
         importCells(cells, "--types");
         assertThat(select("d")).isEqualTo(cells);
         assertThat(db.warnings().contains("--dates d converts")).isEqualTo(warns);
@@ -193,7 +193,7 @@ class DateImportTest {
     }
 
     @Test
-    void queries_compare_the_dates_and_compute_with_them() throws IOException {
+    void imported_dates_can_be_queried_as_dates() throws IOException {
         importFile(
                 "f.csv", "day,seen\n02.11.2026,02.11.2026\n14.03.2026,14.03.2026", "--dates=day, seen@UTC", "--id=day");
         assertThat(select("_id")).isEqualTo("2026-03-14~2026-11-02");

@@ -135,7 +135,7 @@ class ExportTest {
     }
 
     @Test
-    void no_cell_is_a_formula_and_the_texts_come_back() {
+    void formula_like_texts_are_escaped_reversibly() {
         db.run(
                 "INSERT INTO c DOCUMENTS ({'_id':'a','=2+2':'+44 20','b':'@home','c':'-x','d':' =1','e':'\\'=1','n':-5})");
         Path file = db.export("c", "c.csv");

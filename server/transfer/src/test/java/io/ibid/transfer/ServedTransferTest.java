@@ -148,7 +148,7 @@ class ServedTransferTest {
     }
 
     @Test
-    void a_table_is_imported_and_exported_with_the_options_of_the_commands() throws Exception {
+    void served_transfers_take_the_options_of_the_commands() throws Exception {
         String table = "_id;price;note\n1;2,5;=1+1\n9007199254740993;3,5;x\n";
         assertThat(send("import?collection=a%2Bb&types&dry-run", table)).contains("would import 2 documents");
         assertThat(send("export?collection=a%2Bb", "")).startsWith("400").contains("there is no collection a+b");
@@ -189,7 +189,7 @@ class ServedTransferTest {
     }
 
     @Test
-    void a_broken_file_or_option_is_refused_and_nothing_is_written() throws Exception {
+    void a_broken_file_or_option_imports_nothing() throws Exception {
         assertThat(send("import?collection=broken&name=b.jsonl", "{\"_id\":1}\n{\"_id\":"))
                 .startsWith("400")
                 .contains("b.jsonl", "line 2", "Nothing was imported");

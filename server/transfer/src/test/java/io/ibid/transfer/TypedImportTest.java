@@ -98,7 +98,7 @@ class TypedImportTest {
     }
 
     @Test
-    void an_array_becomes_a_declared_list_and_a_repeated_import_does_not_double_it() throws IOException {
+    void an_array_is_imported_as_its_declared_list() throws IOException {
         for (int i = 0; i < 2; i++) {
             importText(
                     "{'_id':1,'l':[{'_id':'z','n':2},1,1]}",
@@ -179,7 +179,7 @@ class TypedImportTest {
     }
 
     @Test
-    void a_table_has_counters_too_and_a_declaration_without_a_field_warns() throws IOException {
+    void declarations_apply_to_the_columns_of_a_table() throws IOException {
         importText("_id,stock\na,4\nb,\n", null, "--types", "--declare=stock COUNTER", "--declare=stok COUNTER");
         assertThat(types()).isEqualTo("stock:COUNTER}");
         assertThat(db.warnings()).containsOnlyOnce("--declare \"stok COUNTER\" matches no field");
@@ -214,7 +214,7 @@ class TypedImportTest {
                 "{'id':'RUGMUxzHDRH1x94uH/QcrkzUhV5+j6oFd1c9eAFMxNZDmQ==','len':5.0,'metadata':{'name':'a.jpg'}}",
                 "{'_id':BYTES,'_len':5,'_meta':{'name':'a.jpg'},'_ditto_internal_type_jkb12973t4b':2}"
             })
-    void an_attachment_gets_its_content_and_keeps_its_metadata(String token) throws IOException {
+    void an_attachment_is_imported_with_content_and_metadata(String token) throws IOException {
         Files.writeString(contents.resolve(ID), "hello");
         byte[] id = Base64.getUrlDecoder().decode(ID);
         String bytes = IntStream.range(0, id.length)
@@ -229,7 +229,7 @@ class TypedImportTest {
     }
 
     @Test
-    void a_missing_or_wrong_content_is_named_and_nothing_is_imported() throws IOException {
+    void a_missing_or_wrong_content_fails_the_whole_import() throws IOException {
         String documents = "{'_id':1}\n{'_id':2,'photo':" + PHOTO + "}";
         String named = "line 2: the field \"photo\" needs the attachment " + contents.resolve(ID);
         assertThatThrownBy(() -> importText(documents, contents)).hasMessageContaining(named + ": no such file");

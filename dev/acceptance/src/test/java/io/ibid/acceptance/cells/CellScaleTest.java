@@ -81,7 +81,7 @@ class CellScaleTest {
     }
 
     @Test
-    void each_cell_does_its_share_and_the_centre_none() throws IOException {
+    void the_cells_divide_the_work_among_themselves() throws IOException {
         ServerWork single = null;
         for (int count : List.of(1, 2, 4)) {
             try (CellRig rig = new CellRig(folder.resolve("cells" + count))) {

@@ -21,8 +21,7 @@ class UpstreamFlowTest {
             ,                 false,      false, SENT
             ,                 true,       false, SHARED
             """)
-    void only_a_cell_leaks_and_only_without_a_scope(
-            SyncScope scope, boolean isSubscribed, boolean isCell, UpstreamFlow flow) {
+    void only_a_cell_without_a_scope_leaks(SyncScope scope, boolean isSubscribed, boolean isCell, UpstreamFlow flow) {
         assertThat(UpstreamFlow.of(scope, isSubscribed, isCell)).isEqualTo(flow);
     }
 }

@@ -35,7 +35,7 @@ class ClassCacheTest {
     }
 
     @Test
-    void a_cache_replaces_the_old_ones_and_is_ignored_once_it_is_damaged() throws Exception {
+    void only_an_intact_current_cache_is_used() throws Exception {
         int java = Runtime.version().feature();
         Files.createFile(libexec.resolve("classes-1-" + java + (java >= 25 ? ".aot" : ".jsa")));
         Files.setLastModifiedTime(Files.createDirectory(libexec.resolve("training-1")), FileTime.fromMillis(0));

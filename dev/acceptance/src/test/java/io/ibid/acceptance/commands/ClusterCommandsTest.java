@@ -111,7 +111,7 @@ class ClusterCommandsTest {
 
     @Test
     @Tag("long")
-    void the_folder_of_a_stopped_server_can_be_read_and_checked_but_not_changed() {
+    void the_folder_of_a_stopped_replica_is_read_only() {
         String data;
         try (LocalCluster cluster = new LocalCluster(folder, TestKafka.bootstrap(), API_KEY, LocalCluster.SMALL_JVM)) {
             IbidProcess server = cluster.startServers(1).getFirst();

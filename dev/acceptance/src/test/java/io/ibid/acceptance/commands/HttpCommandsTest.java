@@ -209,7 +209,7 @@ class HttpCommandsTest {
     }
 
     @Test
-    void export_follows_a_link_and_keeps_the_permissions_of_what_it_replaces() throws IOException {
+    void export_replaces_only_the_content_of_a_linked_file() throws IOException {
         server.body = FakeServer.envelope("select", "{\"_id\":\"1\"}", "");
         Path file = Files.writeString(folder.resolve("cars.jsonl"), "mine");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));

@@ -86,7 +86,7 @@ class MeshCommandsTest {
     }
 
     @Test
-    void status_draws_the_mesh_and_a_name_cannot_control_the_terminal() {
+    void status_draws_the_mesh_with_escaped_names() {
         Member till = fixture.peer("till").subscribe(CARS).start();
         Member relay = fixture.peer("\u001b[2Jrelay").start(till.address());
         fixture.peer("kitchen").subscribe(CARS).start(relay.address());

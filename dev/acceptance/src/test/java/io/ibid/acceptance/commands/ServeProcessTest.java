@@ -70,7 +70,7 @@ class ServeProcessTest {
 
     @Test
     @Tag("slow")
-    void a_server_says_when_it_is_ready_answers_and_ends_cleanly() throws Exception {
+    void a_server_serves_from_its_ready_line_until_sigterm() throws Exception {
         Process server =
                 start("serve", "--data", data(), "--http", "127.0.0.1:0", "--peer", "127.0.0.1:0", "--api-key", KEY);
         Matcher ready = READY.matcher(firstLine(server));
@@ -94,7 +94,7 @@ class ServeProcessTest {
 
     @Test
     @Tag("long")
-    void a_folder_in_use_is_refused_and_its_user_lives_on() throws Exception {
+    void a_folder_in_use_is_refused() throws Exception {
         Process peer = start("peer", "--data", data(), "--http", "127.0.0.1:0", "--api-key", KEY);
         Matcher ready = READY.matcher(firstLine(peer));
         assertThat(ready.matches()).isTrue();
@@ -154,7 +154,7 @@ class ServeProcessTest {
     }
 
     @Test
-    void a_generated_key_goes_into_a_private_file_and_not_into_the_log() throws Exception {
+    void a_generated_key_goes_only_into_a_private_file() throws Exception {
         try (Child server =
                 Child.start("server", folder, "serve", "--data", data(), "--http=127.0.0.1:0", "--peer=127.0.0.1:0")) {
             Path file = Path.of(data(), "demo.operator-key");

@@ -56,7 +56,7 @@ class ServiceProcessTest {
     }
 
     @Test
-    void it_follows_its_file_logs_only_json_and_drains_before_it_exits() throws Exception {
+    void a_service_runs_as_it_is_configured() throws Exception {
         Files.writeString(folder.resolve("key"), KEY + "\n");
         Files.writeString(folder.resolve("app.dql"), "COLLECTION c (a STRING, likes COUNTER)");
         Path config = Files.writeString(folder.resolve("server.yaml"), """

@@ -30,7 +30,7 @@ class ShellProcessTest {
     }
 
     @Test
-    void a_pipe_is_a_script_and_its_first_error_the_exit_code() throws Exception {
+    void a_piped_script_fails_at_its_first_error() throws Exception {
         Ended failed = shell("INSERT INTO c DOCUMENTS ({'_id': '東京'});\nSELECT * FORM c;\nDELETE FROM c;\n");
         assertThat(failed.code()).isEqualTo(1);
         assertThat(failed.out()).isEqualTo("1 document written: \"東京\" (commit 1)\n");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleAdminTest {
     @Test
     @Tag("long")
-    void a_database_is_created_opened_and_dropped_after_typing_its_id(ConsoleBrowser browser, Site site) {
+    void an_admin_manages_databases(ConsoleBrowser browser, Site site) {
         browser.open(site, "/admin/databases");
         browser.press("New database");
         browser.fill("Id", HOSTILE);
@@ -40,7 +40,7 @@ class ConsoleAdminTest {
     }
 
     @Test
-    void a_key_is_shown_once_works_and_is_revoked_after_a_question(ConsoleBrowser browser, Site site) {
+    void a_new_key_is_valid_until_its_revocation_is_confirmed(ConsoleBrowser browser, Site site) {
         browser.open(site, "/admin/keys");
         browser.press("New key");
         browser.fill("Name", "till");
@@ -66,7 +66,7 @@ class ConsoleAdminTest {
 
     @Test
     @Tag("long")
-    void revoking_the_key_in_use_warns_and_signs_out(ConsoleBrowser browser, Site site) {
+    void revoking_the_key_in_use_signs_out(ConsoleBrowser browser, Site site) {
         browser.open(site.withNewKey("own", "admin"), "/admin/keys");
 
         browser.press("Revoke own");
@@ -78,7 +78,7 @@ class ConsoleAdminTest {
 
     @Test
     @Tag("long")
-    void providers_are_listed_and_a_login_is_revoked(ConsoleBrowser browser, Site site) {
+    void an_admin_revokes_the_logins_of_a_user_or_a_device(ConsoleBrowser browser, Site site) {
         site.acceptToken("token");
         browser.open(site, "/admin/providers");
         browser.awaitText("Development logins");
@@ -136,7 +136,7 @@ class ConsoleAdminTest {
 
     @Test
     @Tag("long")
-    void an_index_with_hostile_names_is_created_and_dropped(ConsoleBrowser browser, Site site) {
+    void an_admin_manages_an_index_with_hostile_names(ConsoleBrowser browser, Site site) {
         browser.open(site, "/admin/indexes");
         browser.press("New index");
         browser.fill("Collection", "cars");
@@ -178,7 +178,7 @@ class ConsoleAdminTest {
     }
 
     @Test
-    void a_setting_is_found_changed_and_reset(ConsoleBrowser browser, Site site) {
+    void a_changed_setting_holds_until_it_is_reset(ConsoleBrowser browser, Site site) {
         String name = "dql_slow_request_warn_seconds";
         browser.open(site, "/admin/settings");
         browser.press("All");
@@ -231,7 +231,7 @@ class ConsoleAdminTest {
 
     @Test
     @Tag("long")
-    void the_audit_log_pages_back_and_shows_statements_as_text(ConsoleBrowser browser, Site shared) {
+    void the_audit_log_pages_back_to_an_older_statement(ConsoleBrowser browser, Site shared) {
         Site site = shared.createDatabase("audited");
         String oldest = "EVICT FROM cars WHERE `<script>alert(1)</script>` = 1";
         site.execute(oldest);
@@ -252,7 +252,7 @@ class ConsoleAdminTest {
 
     @Test
     @Tag("long")
-    void the_plots_show_the_statements_of_their_database_and_fit_a_narrow_screen(ConsoleBrowser browser, Site site) {
+    void the_plots_show_the_statements_of_their_database(ConsoleBrowser browser, Site site) {
         browser.open(site, "/admin");
         browser.find("canvas");
 
@@ -299,7 +299,7 @@ class ConsoleAdminTest {
     }
 
     @Test
-    void a_read_only_key_is_offered_no_change_and_the_server_refuses_each(ConsoleBrowser browser, Site shared) {
+    void a_read_only_key_can_change_nothing(ConsoleBrowser browser, Site shared) {
         Site site = shared.createDatabase("read-only");
         site.execute("CREATE INDEX by_color ON cars (color)");
         browser.open(site.withNewKey("viewer", "read"), "/admin/indexes");

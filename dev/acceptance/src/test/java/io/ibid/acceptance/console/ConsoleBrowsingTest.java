@@ -61,7 +61,7 @@ class ConsoleBrowsingTest {
     }
 
     @Test
-    void a_read_only_key_searches_while_typing_beside_filter_and_sort() {
+    void a_search_narrows_the_rows_while_it_is_typed() {
         site.execute("""
                 INSERT INTO menu DOCUMENTS
                   ({'_id': 1, 'name': 'Crème brûlée', 'note': 'with tea', 'price': 7}),
@@ -97,7 +97,7 @@ class ConsoleBrowsingTest {
 
     @Test
     @Tag("long")
-    void a_search_pages_starts_at_its_top_and_ignores_a_late_response() {
+    void the_pages_show_the_matches_of_the_latest_search() {
         data.insert("words", 0, 800, i -> "{\"_id\":%d,\"text\":\"%s\"}".formatted(i, i % 2 == 0 ? "even" : "odd"));
         browser.open(site, "/data/words?search=odd");
         data.awaitTop("1");
@@ -126,7 +126,7 @@ class ConsoleBrowsingTest {
 
     @Test
     @Tag("long")
-    void scrolling_slides_a_bounded_window_and_keeps_the_visible_rows_in_place() {
+    void scrolling_keeps_its_place_in_a_bounded_window() {
         data.insert("numbers", 0, 1000, i -> "{\"_id\":" + i + "}");
         browser.open(site, "/data/numbers");
         data.awaitTop("0");
@@ -201,7 +201,7 @@ class ConsoleBrowsingTest {
 
     @Test
     @Tag("long")
-    void the_keyboard_opens_and_closes_a_document() {
+    void the_keyboard_controls_the_document_pane() {
         data.insert("keys", 1, 4, i -> "{\"_id\":" + i + ",\"name\":\"n" + i + "\"}");
         browser.open(site, "/data/keys");
         browser.script("arguments[0].focus()", browser.find("[data-row] a"));
@@ -241,7 +241,7 @@ class ConsoleBrowsingTest {
 
     @Test
     @Tag("long")
-    void rows_stay_while_the_server_is_unreachable_and_then_catch_up() {
+    void the_rows_catch_up_after_an_outage() {
         data.insert("offline", 1, 2, i -> "{\"_id\":" + i + "}");
         browser.open(site, "/data/offline");
         data.awaitIds("1");

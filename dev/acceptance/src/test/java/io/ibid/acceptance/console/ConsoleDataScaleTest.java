@@ -112,7 +112,7 @@ class ConsoleDataScaleTest {
     }
 
     @Test
-    void a_large_import_shows_its_progress_and_sorting_it_proposes_an_index(@TempDir Path folder) throws IOException {
+    void the_data_view_handles_200_000_imported_documents(@TempDir Path folder) throws IOException {
         Path file = Files.write(
                 folder.resolve("many.jsonl"),
                 IntStream.range(0, 200_000)

@@ -129,7 +129,7 @@ class ConsoleDeviceTest {
 
     @Test
     @Order(3)
-    void the_log_is_requested_and_shown(ConsoleBrowser browser) {
+    void a_devices_log_is_shown_on_request(ConsoleBrowser browser) {
         browser.open(server, page + "?tab=logs");
         browser.press("Request the log");
         browser.find(".log-line");
@@ -202,7 +202,7 @@ class ConsoleDeviceTest {
 
     @Test
     @Order(7)
-    void refused_work_is_shown_and_accepted(ConsoleBrowser browser) {
+    void an_admin_accepts_refused_work(ConsoleBrowser browser) {
         browser.open(server, "/admin/refused");
         browser.awaitText("No document");
         assertThat(browser.find("tbody").getText()).contains(HOSTILE, "notes").doesNotContain("\"_id\"");
@@ -216,7 +216,7 @@ class ConsoleDeviceTest {
 
     @Test
     @Order(8)
-    void an_offline_device_is_revoked_and_forgotten(ConsoleBrowser browser) {
+    void an_admin_retires_an_offline_device(ConsoleBrowser browser) {
         browser.open(server, page);
         browser.press("Revoke login");
         assertThat(browser.find("dialog").getText()).doesNotContain("reported this user id itself");

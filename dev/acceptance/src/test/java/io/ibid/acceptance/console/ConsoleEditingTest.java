@@ -118,7 +118,7 @@ class ConsoleEditingTest {
     }
 
     @Test
-    void any_name_works_and_stays_text() {
+    void any_name_is_treated_as_plain_text() {
         String collection = "a.b/" + HOSTILE;
         String select = "SELECT * FROM `" + collection.replace("`", "``") + "`";
         String document = "{\"_id\":%1$s,%1$s:%1$s,%2$s:{\"\":1},\"__proto__\":{\"constructor\":2},\"a.b\":3}"

@@ -13,8 +13,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class ConsoleFeedsTest {
     @Test
-    void a_feed_is_created_shows_its_failure_gets_another_sink_and_is_deleted(ConsoleBrowser browser, Site site)
-            throws IOException {
+    void an_admin_repairs_a_failing_feed(ConsoleBrowser browser, Site site) throws IOException {
         HttpServer webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         webhook.createContext("/", exchange -> {
             try (exchange) {

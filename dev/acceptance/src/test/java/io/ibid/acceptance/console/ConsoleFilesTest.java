@@ -43,7 +43,7 @@ class ConsoleFilesTest {
     }
 
     @Test
-    void an_image_is_previewed_and_markup_is_only_text() throws IOException {
+    void a_preview_renders_images_but_no_markup() throws IOException {
         String page = "<html><script>alert(1)</script></html>";
         String drawing = "<svg xmlns='http://www.w3.org/2000/svg' onload='alert(2)'/>";
         site.execute("INSERT INTO notes DOCUMENTS ({'_id': 'n'})");
@@ -88,7 +88,7 @@ class ConsoleFilesTest {
     }
 
     @Test
-    void a_table_is_previewed_imported_and_exported() throws IOException {
+    void an_imported_csv_table_keeps_its_values_in_an_export() throws IOException {
         browser.open(site.createDatabase("no-collections"), "/data");
         browser.press("Import a file");
 

@@ -60,7 +60,7 @@ class ConsoleGridTest {
     }
 
     @Test
-    void text_comes_first_and_a_generated_id_leaves_room_for_it_on_a_phone() {
+    void a_phone_shows_the_title_beside_a_generated_id() {
         site.execute("""
                 INSERT INTO tasks DOCUMENTS
                   ({'assignee': 'Ann', 'createdAt': '2031-05-17T08:00:00Z', 'done': true, 'title': 'Count the trolleys'}),
@@ -79,7 +79,7 @@ class ConsoleGridTest {
     }
 
     @Test
-    void cells_are_edited_with_the_keyboard_and_keep_their_types() {
+    void edited_cells_keep_their_types() {
         site.execute("""
                 INSERT INTO COLLECTION parts (count COUNTER, file ATTACHMENT, map MAP (photo ATTACHMENT), register REGISTER) DOCUMENTS
                   ({'_id': 1, 'big': 9007199254740993, 'blob': base64_decode('AQID'), 'count': 10, 'done': false, 'file': %s,

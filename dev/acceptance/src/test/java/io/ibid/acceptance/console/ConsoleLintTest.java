@@ -34,7 +34,7 @@ class ConsoleLintTest {
             """;
 
     @Test
-    void the_console_has_no_problem_and_the_planted_faults_are_found(ConsoleBrowser browser) throws Exception {
+    void the_linter_finds_only_the_planted_problems(ConsoleBrowser browser) throws Exception {
         Map<String, String> files = read(SOURCES, ".*\\.js");
         files.put("/faulty.js", FAULTY);
         List<String> libraries = LIBRARY.matcher(Files.readString(SOURCES.resolve("libraries.properties")))

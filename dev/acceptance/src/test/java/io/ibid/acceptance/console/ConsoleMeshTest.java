@@ -66,7 +66,7 @@ class ConsoleMeshTest {
     }
 
     @Test
-    void the_default_name_of_a_browser_fits_and_icons_show_the_platform(ConsoleBrowser browser) {
+    void icons_show_the_platform(ConsoleBrowser browser) {
         OpenDatabase chrome = connect("Chrome on Windows");
         browser.open(site, "/mesh");
 
@@ -86,7 +86,7 @@ class ConsoleMeshTest {
 
     @Test
     @Tag("long")
-    void devices_appear_keep_their_places_and_can_be_found(ConsoleBrowser browser) {
+    void the_mesh_view_lets_a_user_explore_connected_devices(ConsoleBrowser browser) {
         browser.open(site, "/mesh");
         browser.awaitText("No device has connected yet");
         browser.assertAccessible();
@@ -169,7 +169,7 @@ class ConsoleMeshTest {
 
     @Test
     @Tag("long")
-    void only_measured_traffic_moves_and_an_offline_device_falls_behind(ConsoleBrowser browser) {
+    void the_mesh_view_follows_the_live_state_of_a_link(ConsoleBrowser browser) {
         OpenDatabase till = connect("till");
         browser.open(site, "/mesh");
         browser.awaitText("1 of 1 device online");

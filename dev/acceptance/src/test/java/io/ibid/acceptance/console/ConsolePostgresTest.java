@@ -16,7 +16,7 @@ class ConsolePostgresTest {
     private static final String DATABASE = "postgres";
 
     @Test
-    void a_connector_shows_a_rejection_halts_is_resynced_and_deleted(ConsoleBrowser browser, Site site) {
+    void an_admin_repairs_a_failing_connector(ConsoleBrowser browser, Site site) {
         Programs.require("postgres", LocalPostgres.find());
         browser.open(site, "/admin/connectors");
         browser.awaitText("No connectors yet");

@@ -37,8 +37,7 @@ class ConsoleQueryTest {
     }
 
     @Test
-    void a_result_keeps_the_order_of_its_projection_and_downloads_as_csv(ConsoleBrowser browser, Site site)
-            throws IOException {
+    void a_result_keeps_the_order_of_its_projection(ConsoleBrowser browser, Site site) throws IOException {
         site.execute("""
                 INSERT INTO lands DOCUMENTS ({'_id': 1, 'name': '=1+1', 'area': -1.0, '2': 'a,"b"'}),
                   ({'_id': 9007199254740993, 'name': '007', 'area': [1, 2], '2': ' @x;=y'})""");
@@ -69,7 +68,7 @@ class ConsoleQueryTest {
     }
 
     @Test
-    void completes_names_takes_arguments_and_keeps_a_history(ConsoleBrowser browser, Site site) {
+    void the_editor_helps_to_compose_a_query(ConsoleBrowser browser, Site site) {
         site.execute(
                 "INSERT INTO cars DOCUMENTS (:car)",
                 "{\"car\": {\"_id\": 9007199254740993, \"engine\": {\"peak power\": 90.0}, %1$s: %1$s}}"
@@ -156,7 +155,7 @@ class ConsoleQueryTest {
 
     @Test
     @Tag("long")
-    void draws_the_measured_plan_and_creates_the_suggested_index(ConsoleBrowser browser, Site site) {
+    void the_plan_suggests_an_index_that_ends_a_full_scan(ConsoleBrowser browser, Site site) {
         String orders = IntStream.range(0, 1_200)
                 .mapToObj(n -> "{\"_id\":" + n + ",\"shop\":" + n % 100 + ",\"total\":" + n % 7 + "}")
                 .collect(Collectors.joining(",", "{\"orders\":[", "]}"));

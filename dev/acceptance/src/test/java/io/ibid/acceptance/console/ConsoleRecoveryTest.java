@@ -38,7 +38,7 @@ class ConsoleRecoveryTest {
 
     @Test
     @Tag("long")
-    void a_mistaken_statement_is_found_previewed_and_undone(ConsoleBrowser browser) {
+    void an_admin_undoes_a_mistaken_deletion(ConsoleBrowser browser) {
         try (Child process = serveWithArchive()) {
             Site site = Site.of(process);
             DataView data = new DataView(browser, site);

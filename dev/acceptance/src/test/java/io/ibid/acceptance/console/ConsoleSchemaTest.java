@@ -72,7 +72,7 @@ class ConsoleSchemaTest {
     }
 
     @Test
-    void a_list_is_shown_and_edited_as_an_array() {
+    void a_list_is_edited_as_an_array() {
         site.execute("""
                 INSERT INTO jobs DOCUMENTS ({'_id': 3, 'status': 'open', 'tags': [],
                   'items': [{'_id': 'a', 'text': 'valve', 'n': 1, 'code': base64_decode('AQID')}, {'_id': 'b', 'text': 'hose'}]})""");

@@ -19,7 +19,7 @@ class ConsoleShellTest {
     private static final String NO_VIEW = "/none";
 
     @Test
-    void a_key_is_typed_in_and_kept_until_signing_out(ConsoleBrowser browser, Site site) {
+    void a_typed_key_is_kept_until_signing_out(ConsoleBrowser browser, Site site) {
         browser.open(site.url() + "#/admin/keys");
         browser.fill("API key", "not the key" + Keys.ENTER);
         browser.awaitText("invalid API key");
@@ -37,7 +37,7 @@ class ConsoleShellTest {
     }
 
     @Test
-    void signing_out_ends_the_other_tabs_and_the_history(ConsoleBrowser browser, Site site) {
+    void signing_out_leaves_no_secret_in_any_tab(ConsoleBrowser browser, Site site) {
         browser.open(site, "/query?q=SELECT+'secret'+AS+s");
         browser.press("Run");
         browser.find(".query-history-entry");
@@ -76,8 +76,7 @@ class ConsoleShellTest {
 
     @Test
     @Tag("long")
-    void behind_a_proxy_a_link_signs_in_and_live_queries_survive_an_outage(ConsoleBrowser browser, Site site)
-            throws IOException {
+    void the_console_recovers_from_an_outage_of_its_proxy(ConsoleBrowser browser, Site site) throws IOException {
         try (PrefixProxy proxy = new PrefixProxy(site)) {
             String withoutSlash = proxy.site().link("/admin/indexes").replace("/#", "#");
             browser.open(withoutSlash);

@@ -60,7 +60,7 @@ final class CellsExampleTest {
     }
 
     @Test
-    void each_till_finds_its_cell_and_all_orders_meet_in_one_topic() throws Exception {
+    void the_orders_of_all_cells_reach_one_topic() throws Exception {
         for (String port : List.of("4080", "4081", "4082", "4090", "4091", "4092")) {
             ports.put(port, String.valueOf(FreePort.choose()));
         }

@@ -136,7 +136,7 @@ class ExamplesTest {
 
     @Test
     @Tag("long")
-    void the_logbook_crosses_named_pipes_and_catches_up_after_a_kill() throws Exception {
+    void the_logbook_catches_up_over_named_pipes_after_a_kill() throws Exception {
         Command.of(Programs.require("mkfifo"), "left", "right").in(folder).output();
         Files.writeString(folder.resolve("logbook.key"), SharedKey.generatePem());
         List<String> commands = Files.readAllLines(EXAMPLES.resolve("serial/README.md")).stream()
@@ -203,7 +203,7 @@ class ExamplesTest {
 
     @Test
     @Tag("long")
-    void a_till_sends_orders_to_the_kitchen_keeps_its_drawer_and_evicts_at_night() throws Exception {
+    void a_till_runs_a_day_of_orders_with_its_kitchen() throws Exception {
         Example till = start(commands("till").get(0));
         Example kitchen = start(commands("till").get(1));
         kitchen.says("open orders:");

@@ -18,7 +18,7 @@ class ClusterDemoTest {
 
     @Test
     @Tag("long")
-    void the_demo_kills_the_leader_finds_every_write_and_cleans_up() throws Exception {
+    void the_demo_finds_every_write_after_killing_the_leader() throws Exception {
         List<String> command = Launched.ibid("-Djava.io.tmpdir=" + folder);
         command.addAll(List.of("demo", "--cluster", "--once"));
         String output = Command.of(command).output();

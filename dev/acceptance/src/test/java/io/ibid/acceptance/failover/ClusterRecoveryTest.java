@@ -175,7 +175,7 @@ class ClusterRecoveryTest {
     }
 
     @Test
-    void one_database_goes_back_in_its_cluster_and_then_all_do_in_a_new_one() {
+    void a_cluster_restores_one_database_or_all_to_a_past_time() {
         Instant before;
         try (LocalCluster cluster = cluster("old")) {
             IbidProcess server =

@@ -26,7 +26,7 @@ class RollingUpgradeTest {
     private Path folder;
 
     @Test
-    void a_rolling_upgrade_loses_nothing_and_both_releases_follow_each_other() throws Exception {
+    void a_rolling_upgrade_loses_nothing() throws Exception {
         String released = ReleasedBuild.V0_6_0.classPath(folder);
         System.out.println("logging to " + folder);
         LocalKafka kafka = LocalKafka.start(folder.resolve("kafka"), 1);

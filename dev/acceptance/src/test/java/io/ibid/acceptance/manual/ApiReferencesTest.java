@@ -47,7 +47,7 @@ class ApiReferencesTest {
             cpp               | doxygen | classditto_1_1Store.html                     | register_observer | client_8h
             c                 | doxygen | ibid_8h.html                                 | Frees the data    | _8c.html
             """)
-    void a_reference_has_only_the_public_api_and_needs_no_network(
+    void a_reference_shows_only_the_public_api(
             String sdk, String program, String page, String text, String internalPath) throws Exception {
         String output = api(sdk).output();
         Path reference = Programs.require(

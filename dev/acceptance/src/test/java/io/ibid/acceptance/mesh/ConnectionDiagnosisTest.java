@@ -135,7 +135,7 @@ class ConnectionDiagnosisTest {
     /** An HTTP server does this while it waits for the end of a request line. */
     @Test
     @Tag("long")
-    void a_local_program_that_accepts_and_stays_silent() throws Exception {
+    void a_silent_listener_is_diagnosed_as_a_wrong_address() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             peer("till").start("127.0.0.1:" + silent.getLocalPort()).awaitCauses(Cause.WRONG_ADDRESS);
         }

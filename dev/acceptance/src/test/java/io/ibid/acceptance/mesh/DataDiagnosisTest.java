@@ -88,7 +88,7 @@ class DataDiagnosisTest {
     }
 
     @Test
-    void a_relay_that_lacks_the_collection_and_then_a_part_of_it() {
+    void a_relay_that_subscribes_to_too_little_is_diagnosed() {
         Member relay = fixture.peer("relay").subscribe(ORDERS).start();
         Member till = fixture.peer("till").subscribe(CARS).start(relay.address());
         Member kitchen = fixture.peer("kitchen").subscribe(CARS).start(relay.address());

@@ -85,7 +85,7 @@ class ShopPathsTest extends LoginFixture {
     }
 
     @Test
-    void a_gateway_serves_its_own_shop_and_the_server_names_it_for_the_other() throws IOException {
+    void a_gateway_without_rights_for_a_shop_is_diagnosed() throws IOException {
         Member gateway = till("gateway", "'north'").start(url);
         Member north = till("north till", "'north'").start(gateway.address());
         takeOrder(north, "'north'", 1);

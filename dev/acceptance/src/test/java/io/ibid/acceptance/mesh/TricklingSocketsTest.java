@@ -82,7 +82,7 @@ class TricklingSocketsTest {
 
     @Test
     @Tag("long")
-    void a_link_lives_while_bytes_arrive_and_dies_when_they_stop() throws Exception {
+    void a_link_lives_only_while_bytes_arrive() throws Exception {
         assertTrickleThenSilence(IMPATIENT, 4_000, this::everyTransport);
     }
 

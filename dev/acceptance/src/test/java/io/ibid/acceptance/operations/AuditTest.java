@@ -105,7 +105,7 @@ class AuditTest {
     }
 
     @Test
-    void an_entry_that_cannot_be_written_is_counted_and_the_log_recovers() throws Exception {
+    void a_failed_write_of_the_log_loses_only_its_entry() throws Exception {
         try (RunningServer server = new RunningServer(folder)) {
             Path obstacle = Files.createDirectories(folder.resolve("demo/ditto_logs/audit.jsonl"));
             assertThat(server.execute(KEY, "CREATE INDEX i ON c (a)").statusCode())

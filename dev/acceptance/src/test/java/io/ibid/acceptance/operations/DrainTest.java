@@ -96,7 +96,7 @@ class DrainTest {
     }
 
     @Test
-    void a_live_query_stream_is_ended_and_does_not_hold_the_drain() throws Exception {
+    void a_drain_ends_a_live_query_stream() throws Exception {
         String select = "{\"statement\":\"SELECT * FROM c\"}";
         try (RunningServer server = new RunningServer(folder);
                 StartedRequest stream = new StartedRequest(server, "/api/v5/store/observe", select)) {

@@ -89,7 +89,7 @@ class MetricsTest {
     }
 
     @Test
-    void a_key_sees_only_its_database_and_a_dropped_database_leaves_no_series() throws Exception {
+    void a_scrape_shows_only_the_databases_that_its_key_reaches() throws Exception {
         server.post("/api/v5/databases", "{\"id\":\"other\"}");
         String otherKey = server.key("other", "read");
         assertThat(server.get("/metrics", "").statusCode()).isEqualTo(401);

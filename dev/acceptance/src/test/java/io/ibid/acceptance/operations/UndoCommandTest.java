@@ -155,7 +155,7 @@ class UndoCommandTest {
 
     @Test
     @Tag("long")
-    void a_span_of_times_is_limited_to_a_collection_and_bad_requests_are_named() throws Exception {
+    void an_undo_of_a_time_span_can_be_limited_to_a_collection() throws Exception {
         write(server.database, "INSERT INTO notes DOCUMENTS ({'_id': 1})");
         List<String> before = products(server.database);
         Instant from = nextInstant();
@@ -204,7 +204,7 @@ class UndoCommandTest {
 
     @Test
     @Tag("long")
-    void a_refused_table_fails_the_preview_and_leaves_the_others_to_undo() throws Exception {
+    void an_undo_must_leave_out_a_read_only_table() throws Exception {
         Programs.require("postgres", LocalPostgres.find());
         try (LocalPostgres postgres = LocalPostgres.create("fsync=off")) {
             postgres.sql("postgres", """

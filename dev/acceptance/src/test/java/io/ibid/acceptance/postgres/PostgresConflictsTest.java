@@ -67,7 +67,7 @@ class PostgresConflictsTest {
     }
 
     @Test
-    void an_earlier_offline_write_loses_and_stays_as_a_sibling() {
+    void an_earlier_offline_write_becomes_a_losing_sibling() {
         insert("products", "'TEA', 3");
         shop.goOffline(till);
         onTill("UPDATE products SET price = 4");
@@ -108,7 +108,7 @@ class PostgresConflictsTest {
     }
 
     @Test
-    void a_write_that_breaks_a_constraint_is_undone_and_listed() {
+    void a_write_that_breaks_a_constraint_is_rejected() {
         insert("products", "'TEA', 3");
         onTill("UPDATE products SET price = -1");
         shop.settle();

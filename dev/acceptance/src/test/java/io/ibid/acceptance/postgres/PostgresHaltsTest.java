@@ -197,7 +197,7 @@ class PostgresHaltsTest {
     }
 
     @Test
-    void a_restored_server_halts_and_counts_no_increment_twice() throws Exception {
+    void a_restored_server_counts_no_increment_twice() throws Exception {
         connect();
         String backup = folder.resolve("monday.backup").toString();
         shop.administer("backup", backup);
@@ -446,7 +446,7 @@ class PostgresHaltsTest {
     }
 
     @Test
-    void deleting_the_connector_drops_its_slot_and_keeps_both_sides() {
+    void deleting_the_connector_drops_only_its_slot() {
         connect();
         shop.administer("connectors", "delete", shop.name);
 

@@ -80,7 +80,7 @@ class PostgresUpgradeTest {
     }
 
     @Test
-    void a_connector_of_0_6_0_keeps_its_columns_and_holds_back_later_ones() throws Exception {
+    void a_connector_of_0_6_0_syncs_only_its_earlier_columns() throws Exception {
         classPath = ReleasedBuild.V0_6_0.classPath(folder);
         Path data = folder.resolve("server");
         try (LocalPostgres postgres = Shop.startPostgres();

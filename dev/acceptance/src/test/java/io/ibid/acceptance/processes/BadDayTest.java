@@ -55,7 +55,7 @@ class BadDayTest {
     }
 
     @Test
-    void no_order_is_lost_and_the_other_tenant_goes_on() throws Exception {
+    void no_order_is_lost_on_a_day_of_incidents() throws Exception {
         startWebhook();
         serve("data", 0);
         operate("POST", "demo", "databases", "{'id': 'shop'}");

@@ -104,7 +104,7 @@ class BadInputTest {
     }
 
     @Test
-    void garbage_on_the_peer_port_is_cut_off_and_named_in_the_log() throws Exception {
+    void garbage_on_the_peer_port_ends_its_connection() throws Exception {
         byte[] noise = new byte[64 * 1024];
         new SplittableRandom(1).nextBytes(noise);
         List<String> garbage = List.of(

@@ -79,7 +79,7 @@ class FaultsTest {
 
     @Test
     @Tag("long")
-    void the_last_writer_wins_and_nothing_is_lost_although_a_clock_jumps_by_days() throws Exception {
+    void the_last_writer_wins_although_a_clock_jumps_by_days() throws Exception {
         WrongClock clock = new WrongClock(folder);
         whileAllWrite(new Chain(folder, List.of(THINGS, TURNS), clock), chain -> {
             chain.endpoint(Role.MIDDLE).require("INSERT INTO turns DOCUMENTS ({'_id': 'turn', 'n': 0})");

@@ -95,7 +95,7 @@ class FilledDiskTest {
     }
 
     @Test
-    void an_app_reads_and_then_makes_room_by_eviction() throws IOException {
+    void an_app_makes_room_by_eviction() throws IOException {
         createAndFillDisk();
         for (int opening = 0; opening < 2; opening++) {
             try (OpenDatabase database = open(folder)) {
@@ -115,7 +115,7 @@ class FilledDiskTest {
     }
 
     @Test
-    void after_a_kill_it_is_read_and_evicted() throws IOException {
+    void a_killed_app_can_evict_on_a_full_disk() throws IOException {
         Path store = folder.resolve("ditto_store");
         Path killed = root.resolve("killed");
         try (OpenDatabase database = open(folder)) {

@@ -62,7 +62,7 @@ class FirstSyncFaultsTest {
 
     @ParameterizedTest
     @CsvSource({"ROCKSDB, STRICT", "ROCKSDB, PROGRESSIVE", "SORTED_FILES, STRICT", "SORTED_FILES, PROGRESSIVE"})
-    void kills_lose_no_local_write_and_the_sync_completes(StoreKind store, String mode) throws Exception {
+    void a_first_sync_survives_kills_without_losing_a_write(StoreKind store, String mode) throws Exception {
         Path data = folder.resolve("data");
         int kills = 3;
         for (int kill = 1; kill <= kills; kill++) {
@@ -91,8 +91,7 @@ class FirstSyncFaultsTest {
 
     @ParameterizedTest
     @CsvSource({"ROCKSDB, STRICT", "ROCKSDB, PROGRESSIVE", "SORTED_FILES, STRICT", "SORTED_FILES, PROGRESSIVE"})
-    void a_full_disk_is_reported_and_the_sync_completes_once_there_is_space(StoreKind store, String mode)
-            throws Exception {
+    void a_first_sync_completes_once_a_full_disk_has_space(StoreKind store, String mode) throws Exception {
         try (SmallDisk disk = new SmallDisk(folder.resolve("disk"), 96);
                 Child device = device(disk.launcher(), disk.mountPoint().resolve("data"), store, mode)) {
             disk.fill((long) DOCUMENTS * DOCUMENT_BYTES * 9 / 10);

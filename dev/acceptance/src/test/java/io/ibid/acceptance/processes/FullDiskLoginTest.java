@@ -22,7 +22,7 @@ class FullDiskLoginTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void the_login_fails_and_takes_effect_when_space_is_freed(boolean isKilled) throws Exception {
+    void a_new_login_takes_effect_only_when_space_is_freed(boolean isKilled) throws Exception {
         try (SmallDisk disk = new SmallDisk(folder.resolve("till"), 16);
                 ShopChain chain = new ShopChain(folder);
                 ShopDevice till = new ShopDevice(

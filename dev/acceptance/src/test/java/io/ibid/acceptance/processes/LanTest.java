@@ -172,7 +172,7 @@ final class LanTest {
     }
 
     @Test
-    void a_shop_goes_on_without_its_server_and_one_device_brings_everything_back() throws Exception {
+    void an_offline_shop_catches_up_through_one_device() throws Exception {
         Node server = startServer();
         order(server, "north");
         order(server, "south");

@@ -105,7 +105,7 @@ class ObjectStoreTest {
 
     @Test
     @Tag("long")
-    void a_devices_attachment_outlives_its_leader_and_backups_restore_the_cluster() throws Exception {
+    void an_attachment_survives_the_loss_of_its_servers() throws Exception {
         try (Team team = new Team(folder)) {
             String[] cluster = newCluster("--object-store=" + folder.resolve("objects"));
             Child first = team.server("first", cluster);
@@ -159,7 +159,7 @@ class ObjectStoreTest {
 
     @Test
     @Tag("long")
-    void a_cluster_gets_the_attachment_of_a_device_and_erases_it_on_request() throws Exception {
+    void an_erasure_removes_an_attachment_from_the_cluster() throws Exception {
         try (SeaweedFs s3 = SeaweedFs.start(folder);
                 Team team = new Team(folder)) {
             String[] storeless = newCluster();

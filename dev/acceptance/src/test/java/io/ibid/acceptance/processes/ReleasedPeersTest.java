@@ -221,7 +221,7 @@ final class ReleasedPeersTest {
     }
 
     @Test
-    void the_release_logs_in_and_grants_logins() throws Exception {
+    void logins_cross_releases_in_both_directions() throws Exception {
         onlyHost = network.host();
         Node server = server(released());
         Node recent = peer(CURRENT, loginAt(server));

@@ -100,7 +100,7 @@ final class SchemaPeersTest {
     }
 
     @Test
-    void the_json_schema_is_valid_and_refers_to_collections_of_any_name() {
+    void the_json_schema_validates_collections_of_any_name() {
         Path shapes = Checkout.ROOT.resolve("cli/src/test/resources/io/ibid/cli/types/shapes.dql");
         String all = jsonSchema(shapes);
         Schema draft = VALIDATORS.getSchema(SchemaLocation.of(SpecificationVersion.DRAFT_2020_12.getDialectId()));

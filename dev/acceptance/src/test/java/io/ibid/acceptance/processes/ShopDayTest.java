@@ -72,7 +72,7 @@ final class ShopDayTest {
     }
 
     @Test
-    void whatever_the_devices_write_arrives_and_nobody_sees_too_much() throws Exception {
+    void every_write_reaches_exactly_its_permitted_readers() throws Exception {
         note("seed " + SEED + ", in " + folder);
         try (ShopChain opened = new ShopChain(folder)) {
             chain = opened;

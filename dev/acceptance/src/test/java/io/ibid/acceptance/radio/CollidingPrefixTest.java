@@ -29,7 +29,7 @@ final class CollidingPrefixTest {
     private Path folder;
 
     @Test
-    void twins_sync_with_each_other_and_through_a_neighbour_that_hears_both() throws Exception {
+    void twins_sync_directly_or_through_a_shared_neighbour() throws Exception {
         List<KeyPair> twins = findTwins();
         try (Cabin cabin = new Cabin(folder, SimulatedAir.Physics.FAST)) {
             Tablet one = start(cabin, "one", twins.get(0));

@@ -49,7 +49,7 @@ final class RadioSyncTest {
     }
 
     @Test
-    void a_chain_agrees_and_a_device_that_has_left_catches_up() {
+    void a_device_that_has_left_the_chain_catches_up() {
         Tablet front = cabin.tablet("front", 0).start();
         Tablet middle = cabin.tablet("middle", 10).start();
         Tablet rear = cabin.tablet("rear", 20).start();
@@ -107,7 +107,7 @@ final class RadioSyncTest {
 
     @Test
     @Tag("long")
-    void turning_the_lan_off_keeps_a_radio_link_and_turning_bluetooth_off_ends_it() {
+    void only_the_bluetooth_setting_ends_a_radio_link() {
         Tablet one = cabin.tablet("one", 0).start();
         Tablet two = cabin.tablet("two", 5).start();
         one.send("tea", two);
@@ -144,7 +144,7 @@ final class RadioSyncTest {
     }
 
     @Test
-    void each_problem_is_a_condition_and_heals() {
+    void each_problem_is_a_condition_until_it_ends() {
         Tablet one = cabin.tablet("one", 0);
         one.adapter().setPowered(false);
         one.start().awaitCondition(DittoConditionSource.Bluetooth, DittoTransportCondition.BleDisabled);
@@ -167,7 +167,7 @@ final class RadioSyncTest {
 
     @Test
     @Tag("long")
-    void a_driver_gets_the_settings_and_is_reopened_after_it_has_thrown() {
+    void a_driver_is_reopened_after_a_failure_or_new_settings() {
         Tablet one = cabin.tablet("one", 0);
         List<DittoAdvertisementPower> powers = new CopyOnWriteArrayList<>();
         AtomicBoolean isBroken = new AtomicBoolean(true);
@@ -229,7 +229,7 @@ final class RadioSyncTest {
 
     @Test
     @Tag("long")
-    void a_device_that_cannot_advertise_joins_and_a_limit_of_zero_ends_its_link() {
+    void a_device_that_cannot_advertise_joins_as_a_client() {
         Tablet mute = cabin.tablet("mute", 0);
         mute.adapter().setProblems(List.of(new Problem(Problem.Kind.NO_ADVERTISE_PERMISSION, "A cause.", "A remedy.")));
         mute.rows("ALTER SYSTEM SET power_profile = 'BACKGROUND'");

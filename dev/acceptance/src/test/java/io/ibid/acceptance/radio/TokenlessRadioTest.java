@@ -48,7 +48,7 @@ final class TokenlessRadioTest {
     }
 
     @Test
-    void two_iphones_find_each_other_and_reconnect_in_the_background() {
+    void two_iphones_reconnect_in_the_background() {
         Tablet one = phone("one", APPLE_FOREGROUND).start();
         Tablet two = phone("two", APPLE_FOREGROUND).start();
         one.send("tea", two);
@@ -97,7 +97,7 @@ final class TokenlessRadioTest {
 
     @Test
     @Tag("long")
-    void a_stranger_of_another_database_is_probed_once_and_is_diagnosed() {
+    void a_stranger_of_another_database_is_probed_only_once() {
         Tablet stranger = cabin.tablet("stranger", 0, new DittoConfig.Builder("other").smallPeersOnlyConnect(Cabin.KEY))
                 .on(APPLE_FOREGROUND)
                 .start();

@@ -121,7 +121,7 @@ class ReleasedDataTest {
     }
 
     @Test
-    void a_continuous_archive_is_restored_whole_and_continued() throws Exception {
+    void a_restored_server_continues_a_released_archive() throws Exception {
         unpack("0.6.0", "single");
         Path archive = fixture.resolve("archive");
         ibid("restore", "--archive", archive, "--data", fixture.resolve("restored"));

@@ -17,7 +17,7 @@ final class LinksBenchmarkTest {
 
     @Test
     @Tag("long")
-    void the_relay_counts_the_backlog_and_holds_it_to_the_speed_of_the_link() throws InterruptedException {
+    void a_backlog_is_measured_at_the_speed_of_its_link() throws InterruptedException {
         LinksBenchmark.Case small =
                 new LinksBenchmark.Case("small", new Backlog(5, 2, 4_000), Shape.steady(40_000), Duration.ofDays(1));
 

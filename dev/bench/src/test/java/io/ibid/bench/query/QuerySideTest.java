@@ -55,7 +55,7 @@ final class QuerySideTest {
     }
 
     @Test
-    void the_reference_reads_its_indexes_and_nothing_else_where_that_is_enough() {
+    void the_reference_uses_its_indexes() {
         String ofQuantity = " FROM orders WHERE document ->> '$.quantity' = 1 AND document ->> '$.rating' = 1";
         try (SqliteSide sqlite = new SqliteSide(folder, SqliteSide.Layout.BINARY)) {
             sqlite.insert(new Documents(1).next(50));

@@ -110,7 +110,7 @@ final class ServerBenchmarksTest {
 
     @Test
     @Tag("long")
-    void light_devices_log_in_and_sync_with_a_real_server() throws IOException, InterruptedException {
+    void idle_devices_are_measured_at_a_real_server() throws IOException, InterruptedException {
         List<Measurement> lines =
                 new IdleDevicesBenchmark("idle", 20, 0, Duration.ofMillis(100)).run(Settings.trial(folder));
 
@@ -122,7 +122,7 @@ final class ServerBenchmarksTest {
 
     @Test
     @Tag("long")
-    void devices_resume_at_a_restarted_server_and_get_what_they_have_missed() throws IOException, InterruptedException {
+    void a_reconnect_storm_is_measured_in_each_variant() throws IOException, InterruptedException {
         List<Measurement> lines = new ReconnectStormBenchmark("storm", 20).run(Settings.trial(folder));
 
         assertThat(lines)

@@ -262,7 +262,7 @@ class SalvageFaultsTest {
     }
 
     @Test
-    void without_space_the_intact_data_is_readable_and_the_salvage_follows_later() {
+    void a_salvage_waits_for_space_without_blocking_reads() {
         Outcome expected = outcome(damaged("1-1.table", 5_000, 2));
         for (int freeBytes = 0; freeBytes < 200_000; freeBytes += 20_000) {
             SimulatedFolder folder = damaged("1-1.table", 5_000, 2);
@@ -278,7 +278,7 @@ class SalvageFaultsTest {
     }
 
     @Test
-    void a_store_without_a_readable_block_opens_empty_and_keeps_its_files() throws IOException {
+    void a_store_without_a_readable_block_opens_empty() throws IOException {
         SimulatedFolder folder = original.afterKill();
         for (String name : original.names()) {
             byte[] noise = new byte[original.content(name).length];

@@ -106,7 +106,7 @@ class SortedDamageTest {
     }
 
     @Test
-    void without_both_manifests_nothing_is_deleted_and_a_salvage_reads_the_tables() throws IOException {
+    void a_salvage_recovers_a_store_without_manifests() throws IOException {
         SimulatedFolder folder = original.afterKill();
         open(folder).close();
         folder.delete("manifest-a");

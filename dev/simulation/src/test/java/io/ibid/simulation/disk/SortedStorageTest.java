@@ -225,7 +225,7 @@ class SortedStorageTest {
     }
 
     @Test
-    void old_snapshots_count_as_memory_and_move_to_the_disk_with_their_cursors() {
+    void old_snapshots_spill_to_disk_beyond_the_memory_share() {
         List<OldReader> readers = new ArrayList<>();
         for (int round = 0; round < 60; round++) {
             writeAndOpen(round, 1, readers);
@@ -384,7 +384,7 @@ class SortedStorageTest {
     }
 
     @Test
-    void a_full_disk_rejects_writes_serves_reads_after_a_kill_and_heals() {
+    void a_full_disk_makes_the_store_read_only_until_freed() {
         folder.setCapacity(BYTES / 4);
         assertThatThrownBy(() -> fill(() -> {})).hasMessageContaining("the disk is full");
         int kept = count(storage);
@@ -474,7 +474,7 @@ class SortedStorageTest {
     }
 
     @Test
-    void a_write_that_runs_out_of_memory_has_no_effect_and_the_next_one_succeeds() {
+    void a_write_that_runs_out_of_memory_has_no_effect() {
         folder.setHook((operation, file) -> {
             throw new OutOfMemoryError("injected");
         });
@@ -580,7 +580,7 @@ class SortedStorageTest {
     }
 
     @Test
-    void readers_see_whole_batches_while_other_threads_write_sync_merge_and_erase() throws Exception {
+    void readers_see_whole_batches_under_concurrent_work() throws Exception {
         AtomicBoolean isDone = new AtomicBoolean();
         Runnable reader = () -> {
             try (Snapshot snapshot = storage.snapshot()) {

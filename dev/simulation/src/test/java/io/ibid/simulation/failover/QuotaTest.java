@@ -38,7 +38,7 @@ class QuotaTest {
     }
 
     @Test
-    void a_pause_of_the_broker_costs_its_own_length_and_no_copy() {
+    void a_pause_of_the_broker_costs_only_its_own_length() {
         producer.stallFor(3 * SECOND_US);
         runFor(90);
 

@@ -21,7 +21,7 @@ class AblationTest {
 
     @ParameterizedTest
     @EnumSource
-    void a_pinned_history_is_right_with_all_rules_and_wrong_without_its_own(PinnedHistory history) {
+    void a_pinned_history_fails_only_without_its_rule(PinnedHistory history) {
         assertThat(history.play(Ablation.NONE).violations).isEmpty();
         assertThat(history.play(history.rule).violations).isNotEmpty();
     }

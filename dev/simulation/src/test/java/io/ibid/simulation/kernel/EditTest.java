@@ -64,7 +64,7 @@ class EditTest {
     }
 
     @Test
-    void unset_of_a_small_map_leaves_a_removal_per_field_and_of_a_big_one_none() {
+    void only_a_small_maps_unset_leaves_a_removal_per_field() {
         insertMap(StoreThreshold.UNSET_MARKED_FIELDS.intValue());
         edit().unset(path("m"), null);
         assertThat(document.slots().size()).isEqualTo(2 + StoreThreshold.UNSET_MARKED_FIELDS.intValue());
@@ -138,7 +138,7 @@ class EditTest {
     }
 
     @Test
-    void counters_count_from_what_they_were_set_to_and_wrap_at_64_bits() {
+    void a_counter_adds_to_its_last_restart_modulo_64_bits() {
         Edit edit = edit();
         edit.insert(false);
         edit.restart(path("n"), 10);

@@ -156,7 +156,7 @@ class MergeLawsTest {
     }
 
     @Test
-    void two_cells_under_one_dot_end_the_same_everywhere_and_are_counted() {
+    void two_cells_under_one_dot_resolve_the_same_everywhere() {
         Dot dot = new Dot(5, new Actor(1, 1));
         Document a = new Document();
         a.edit(dot).set(path("x"), Value.of("a"));

@@ -17,7 +17,7 @@ class RandomHistoryTest {
     static final int SCALE = Boolean.getBoolean("ibid.long") ? 10 : 1;
 
     @Test
-    void a_replica_that_evicts_twice_and_gets_an_older_version_back_reuses_no_dot() {
+    void a_replica_reuses_no_dot_after_repeated_evictions() {
         History history = new History(0, 3);
         Replica writer = history.replica(0);
         writer.run(Statement.insert(Statement.set("a", 1)));
@@ -37,7 +37,7 @@ class RandomHistoryTest {
     }
 
     @Test
-    void replicas_show_what_the_events_they_know_mean_and_converge() {
+    void replicas_agree_with_the_oracle_in_random_histories() {
         int reads = 0;
         int anomalies = 0;
         int rejections = 0;

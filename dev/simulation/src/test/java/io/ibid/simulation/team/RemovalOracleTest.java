@@ -51,7 +51,7 @@ class RemovalOracleTest {
     private final RemovalOracle oracle = new RemovalOracle(server, new ClockHistory(time), checks);
 
     @Test
-    void the_photo_of_the_removing_commit_is_a_leak_and_an_earlier_one_is_not() {
+    void photos_count_as_leaks_from_the_removing_commit_on() {
         AttachmentId earlier = commitWithPhoto(1, TeamEdits::openOffice);
         AttachmentId later = commitWithPhoto(2, TeamEdits::closeOffice);
 

@@ -113,7 +113,7 @@ class RadioDiagnosisTest {
     }
 
     @Test
-    void a_peer_that_syncs_only_by_radio_is_healthy_and_shows_its_transport() {
+    void the_diagnosis_follows_the_state_of_the_radio() {
         SimulatedAdapter adapter = air.add(0, 0);
         OpenDatabase peer = start(adapter, KEY);
         awaitHealthy(start(air.add(5, 0), KEY));
@@ -158,7 +158,7 @@ class RadioDiagnosisTest {
 
     @Test
     @Tag("long")
-    void a_peer_hears_nobody_then_strangers_then_a_peer_that_leaves_and_returns() {
+    void the_diagnosis_follows_who_is_in_range() {
         OpenDatabase peer = start(air.add(0, 0), KEY);
         awaitCauses(peer, "out_of_range");
         start(air.add(0, 5), SharedKey.parse(SharedKey.generatePem()));

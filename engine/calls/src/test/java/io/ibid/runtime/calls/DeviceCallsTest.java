@@ -76,7 +76,7 @@ class DeviceCallsTest {
     }
 
     @Test
-    void the_event_of_a_change_precedes_its_reply_and_a_repetition_has_none() {
+    void only_a_real_change_sends_an_event_before_its_reply() {
         host.call("presence.observe", "{}");
         host.call("smallPeerInfo.observe", "{}");
 

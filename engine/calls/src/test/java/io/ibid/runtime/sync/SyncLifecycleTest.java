@@ -146,7 +146,7 @@ class SyncLifecycleTest {
     }
 
     @Test
-    void a_busy_port_leaves_nothing_open_and_a_later_start_clears_the_condition() {
+    void a_busy_port_fails_the_whole_start_until_it_is_free() {
         open(null, ports);
         ports.busy.add("lo:1");
         call("transports.set", BOTH_PORTS);
@@ -240,7 +240,7 @@ class SyncLifecycleTest {
     }
 
     @Test
-    void a_logout_stops_sync_and_removes_the_handlers_only_on_request() {
+    void a_logout_stops_sync() {
         open(SERVER, ports);
         call("transports.set", BOTH_PORTS);
         call("auth.handler");
@@ -278,7 +278,7 @@ class SyncLifecycleTest {
     }
 
     @Test
-    void closing_ends_the_sessions_at_once_and_overtakes_a_queued_start() {
+    void closing_overtakes_a_queued_start() {
         SyncLifecycle lifecycle = open(null, ports);
         call("transports.set", BOTH_PORTS);
         call("sync.start");

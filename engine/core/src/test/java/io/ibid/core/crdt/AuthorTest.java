@@ -85,7 +85,7 @@ class AuthorTest {
     }
 
     @Test
-    void a_sole_writer_adds_128_actors_and_then_draws_among_all_of_them() {
+    void a_sole_writer_reuses_its_actors_beyond_128() {
         VersionVector document = afterOpenings(1, 300);
         Set<Actor> drawn = new HashSet<>();
         for (int opening = 1_000; opening < 1_128; opening++) {

@@ -176,7 +176,7 @@ class DeltaCodecTest {
     }
 
     @Test
-    void a_document_takes_65536_separate_writes_and_then_only_removals() {
+    void a_document_with_65536_dots_takes_only_removals() {
         Document document = new Document();
         Slots slots = new Slots(StoreThreshold.DOCUMENT_DOTS.intValue());
         for (int i = 0; i < StoreThreshold.DOCUMENT_DOTS.intValue(); i++) {
@@ -215,7 +215,7 @@ class DeltaCodecTest {
 
     @Test
     @Tag("slow")
-    void damaged_deltas_are_malformed_or_have_one_encoding_and_merge() {
+    void a_damaged_delta_is_either_rejected_or_valid() {
         List<byte[]> pool = randomDeltas().stream().map(DeltaCodec::encode).toList();
         List<Delta> deltas = randomDeltas();
         Fuzzing.total(11, generator -> pool.get(generator.random().nextInt(pool.size())), input -> {
@@ -229,7 +229,7 @@ class DeltaCodecTest {
 
     @Test
     @Tag("slow")
-    void whatever_passes_the_checks_can_be_merged_read_and_edited() {
+    void whatever_passes_the_checks_is_safe_to_use() {
         Random random = new Random(5);
         int accepted = 0;
         for (int i = 0; i < 20_000 * SCALE; i++) {

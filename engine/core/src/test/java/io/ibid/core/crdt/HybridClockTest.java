@@ -88,7 +88,7 @@ class HybridClockTest {
     }
 
     @Test
-    void the_lease_is_renewed_every_ten_seconds_and_not_with_every_tick() {
+    void the_lease_is_renewed_only_every_ten_seconds() {
         HybridClock clock = clock(NOW, 0);
         int renewals = 0;
         long ceiling = 0;

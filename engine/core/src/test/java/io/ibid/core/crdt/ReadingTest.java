@@ -75,7 +75,7 @@ class ReadingTest {
     }
 
     @Test
-    void of_several_types_the_last_written_is_shown_and_the_others_stay_behind_it() {
+    void the_last_written_type_shadows_the_others() {
         concurrently(5, A, edit -> edit.set(path("x"), Value.of(1)));
         concurrently(6, B, edit -> edit.set(path("x.y.z"), Value.of(2)));
         Field field = field("x");
@@ -93,7 +93,7 @@ class ReadingTest {
     }
 
     @Test
-    void the_latest_of_a_map_counts_wherever_in_it_it_is_and_whatever_hides_it() {
+    void a_map_is_as_recent_as_its_latest_field() {
         concurrently(5, A, edit -> edit.set(path("x.a.deep"), Value.of(1)));
         concurrently(9, B, edit -> edit.set(path("x.b"), Value.of(1)));
         concurrently(7, C, edit -> edit.set(path("x"), Value.of(1)));
@@ -156,7 +156,7 @@ class ReadingTest {
     }
 
     @Test
-    void expired_removals_are_purged_and_so_are_the_oldest_beyond_the_limit() {
+    void removals_are_purged_by_age_or_by_count() {
         long hour = 3_600_000;
         Edit edit = document.edit(new Dot(1, A));
         edit.insert(false);

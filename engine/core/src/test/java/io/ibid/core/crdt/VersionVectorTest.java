@@ -73,7 +73,7 @@ class VersionVectorTest {
     }
 
     @Test
-    void a_vector_survives_its_encoding_and_nothing_else_is_read() {
+    void only_a_valid_encoding_is_read_as_a_vector() {
         VersionVector vv = VersionVector.of(A, -1).with(new Dot(300, B));
         ByteWriter out = new ByteWriter();
         vv.write(out);

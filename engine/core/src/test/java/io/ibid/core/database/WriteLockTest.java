@@ -84,7 +84,7 @@ class WriteLockTest {
     }
 
     @Test
-    void closing_refuses_who_waits_and_lets_the_holder_end() {
+    void closing_refuses_only_the_waiters() {
         request("a", "b", "C");
         lock.close(write -> refused.add(write.toString()));
         assertThat(refused).containsExactly("b", "C");

@@ -33,7 +33,7 @@ class ErrorsReferenceTest {
     private static final Pattern DECLARED_IN_JAVASCRIPT = Pattern.compile("(?m)^  '?([a-z/-]+)'?: '.*',$");
 
     @Test
-    void the_files_have_one_row_for_each_code_that_is_raised_and_no_other() throws IOException {
+    void the_files_list_exactly_the_codes_that_are_raised() throws IOException {
         Set<String> raised = new TreeSet<>();
         Stream.of(ErrorCode.values()).map(ErrorCode::text).forEach(raised::add);
         raised.addAll(matches(HTTP_FAILURE, text("server/http/src/main/java")));

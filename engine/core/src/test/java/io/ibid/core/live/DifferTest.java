@@ -42,7 +42,7 @@ class DifferTest {
     }
 
     @Test
-    void the_first_result_is_all_insertions_and_the_same_again_is_no_difference() {
+    void each_result_is_compared_with_the_previous_one() {
         Differ differ = new Differ();
         assertThat(differ.difference(rows("a", "b")))
                 .isEqualTo(new Difference(List.of(0, 1), List.of(), List.of(), List.of()));

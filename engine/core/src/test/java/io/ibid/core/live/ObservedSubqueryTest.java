@@ -112,7 +112,7 @@ class ObservedSubqueryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void the_query_runs_and_warns_once_the_documents_show_a_forgotten_alias(boolean usersFirst) {
+    void a_forgotten_alias_makes_the_observer_rerun_its_query(boolean usersFirst) {
         LiveRun.Watcher watcher =
                 run.watch("SELECT * FROM rooms WHERE EXISTS (SELECT 1 FROM users u WHERE u.age > least)");
         run.settle();

@@ -68,7 +68,7 @@ class ObserverCostTest {
     }
 
     @Test
-    void groups_follow_changes_without_a_run_and_keep_no_documents() {
+    void groups_are_updated_from_their_aggregates_alone() {
         insert(300);
         LiveRun.Watcher watcher =
                 watch("SELECT team, COUNT(*), COUNT(paid), SUM(price), AVG(level) FROM c GROUP BY team");
@@ -91,7 +91,7 @@ class ObserverCostTest {
     }
 
     @Test
-    void a_query_runs_while_a_document_gives_a_warning_and_is_kept_again_later() {
+    void a_result_is_kept_only_while_no_document_warns() {
         LiveRun.Watcher watcher = watch("SELECT SUM(abs(level)) FROM c");
         write("{\"_id\":0,\"level\":\"high\"}");
         assertThat(watcher.rows()).isNull();

@@ -150,7 +150,7 @@ final class CredentialSetsTest {
     }
 
     @Test
-    void a_flood_leaves_room_for_a_rehired_user_and_a_removal_admits_the_next() {
+    void a_flood_does_not_lock_out_later_values() {
         SetMembers before = flood();
         store.execute("INSERT INTO staff DOCUMENTS ({'who': 'ann', 'job': '%036d'})".formatted(1));
         assertThat(held(ann).of("a").size()).isOne();

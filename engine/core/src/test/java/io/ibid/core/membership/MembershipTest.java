@@ -150,7 +150,7 @@ final class MembershipTest {
     }
 
     @Test
-    void an_overflowing_set_keeps_a_prefix_and_displaces_no_other() {
+    void an_overflowing_set_is_truncated_on_its_own() {
         store.share("ann", uuids(2_000));
         store.share("all", List.of(Value.of("common")));
         FilledSets sets = store.sets(ann(
@@ -274,7 +274,7 @@ final class MembershipTest {
     }
 
     @Test
-    void a_husk_gives_nothing_and_is_named() {
+    void a_husk_is_reported_as_skipped() {
         store.execute(
                 "INSERT INTO members DOCUMENTS ({'_id': 1, 'who': 'ann', 'job': 1}), ({'_id': 2, 'who': 'ann', 'job': 2})");
         store.leaveHusks(" WHERE _id = 1");
@@ -292,7 +292,7 @@ final class MembershipTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"until > clock()", "coalesce(until, :now) > :now - 7", "clock() BETWEEN 3000 AND until"})
-    void a_prolonged_share_gives_more_and_a_shortened_one_does_not(String test) {
+    void a_share_gives_more_only_if_it_lasts_longer(String test) {
         FilledSets sets = store.sets(ann(RULE, MINE + " AND " + test));
         assertThat(sets.givesMore("members", shareUntil(5_000), shareUntil(5_001), 1_000))
                 .isTrue();
@@ -302,7 +302,7 @@ final class MembershipTest {
     }
 
     @Test
-    void an_assumed_document_reaches_later_sets_and_is_not_remembered() {
+    void an_assumed_document_reaches_later_sets_temporarily() {
         store.share("red", uuids(1));
         Membership ann = ann("_id IN {{b}}", MINE, "SELECT job FROM members WHERE who IN :a");
         SortedSet<DocumentKey> keys = new TreeSet<>(List.of(new DocumentKey("members", DocumentId.of(Value.of(1)))));

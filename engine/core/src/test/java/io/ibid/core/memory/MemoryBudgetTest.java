@@ -35,7 +35,7 @@ final class MemoryBudgetTest {
     }
 
     @Test
-    void closing_returns_everything_and_a_late_release_changes_nothing() {
+    void closed_accounts_use_none_of_the_budget() {
         one.of(MemoryUse.WRITES).reserve(5_000);
         one.close();
         one.close();
@@ -46,7 +46,7 @@ final class MemoryBudgetTest {
     }
 
     @Test
-    void a_cache_that_comes_late_gets_an_equal_part_and_the_others_shrink() {
+    void a_cache_that_comes_late_gets_an_equal_part() {
         MemoryAccount first = one.of(MemoryUse.PAGE_CACHE);
         assertThat(first.allowanceBytes()).isEqualTo(200);
         first.set(200);

@@ -106,7 +106,7 @@ class PresenceCodecTest {
     }
 
     @Test
-    void what_later_versions_add_is_skipped_and_passed_on() {
+    void unknown_fields_survive_a_relay() {
         byte[] more = Arrays.copyOf(PresenceCodec.bytes(RECORD), 200);
         SignedRecord later = new SignedRecord(RECORD, more, signed(RECORD).signature());
         byte[] frame = frame(new PresenceMessage.News(later));
@@ -131,7 +131,7 @@ class PresenceCodecTest {
     }
 
     @Test
-    void metadata_that_is_no_object_and_links_out_of_order_are_refused() {
+    void a_malformed_record_is_refused() {
         for (PeerRecord wrong : List.of(
                 new PeerRecord(
                         key(1), new Version(1, 1), new PeerDescription("", "", "", "[1]"), false, List.of(), null),
@@ -155,7 +155,7 @@ class PresenceCodecTest {
     }
 
     @Test
-    void rights_follow_the_details_and_malformed_ones_are_left_out() {
+    void rights_are_an_optional_suffix_of_the_details() {
         Rights north =
                 Rights.of(Permissions.parse("{\"read\":{\"queriesByCollection\":{\"c\":[\"_id.shop == 'north'\"]}}}"));
         PeerRecord record = new PeerRecord(

@@ -59,7 +59,7 @@ class RosterTest {
     }
 
     @Test
-    void a_link_counts_when_both_ends_list_it_and_only_then_is_the_record_relayed() {
+    void a_link_counts_only_when_both_ends_list_it() {
         put(1, record(1, 1, "{}", 0, 2));
         put(1, record(2, 1, "{}", 3));
         put(1, record(3, 1, "{}", 2));
@@ -95,7 +95,7 @@ class RosterTest {
     }
 
     @Test
-    void unreachable_invented_peers_displace_nobody_and_are_not_relayed() {
+    void invented_peers_displace_no_real_peer() {
         roster.setNeighbour(key(9), new Connection(key(9), "tcp"), 0);
         put(1, record(2, 1, LARGE, 1)); // waits for the record of peer 1
         for (int invented = 100; invented < 600; invented++) {

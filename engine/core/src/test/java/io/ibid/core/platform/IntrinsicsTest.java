@@ -52,7 +52,7 @@ class IntrinsicsTest {
     }
 
     @Test
-    void hexadecimal_digits_round_trip_and_others_are_rejected() {
+    void only_pairs_of_hexadecimal_digits_are_parsed() {
         assertThat(Hex.format(Hex.parse("007F80fF"), 1, 4)).isEqualTo("7f80ff");
         assertThat(Hex.format(171)).isEqualTo("00000000000000ab");
         assertThatThrownBy(() -> Hex.parse("abc")).hasMessageContaining("odd");

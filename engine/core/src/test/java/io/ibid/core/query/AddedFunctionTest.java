@@ -88,7 +88,7 @@ class AddedFunctionTest {
     }
 
     @Test
-    void elements_may_be_null_and_are_equal_across_number_types() {
+    void array_functions_handle_their_corner_cases() {
         values("""
                 array_append([1], NULL) => [1,null]
                 array_append([1], MISSING) => MISSING
@@ -121,7 +121,7 @@ class AddedFunctionTest {
     }
 
     @Test
-    void strings_and_objects_have_their_odd_cases() {
+    void string_and_object_functions_handle_corner_cases() {
         values("""
                 replace('aaa', 'aa', 'b') => "ba"
                 replace('aaa', 'a', 'b', 0) => "aaa"

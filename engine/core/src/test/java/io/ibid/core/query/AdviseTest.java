@@ -103,7 +103,7 @@ class AdviseTest {
     }
 
     @Test
-    void provision_creates_what_is_suggested_and_says_so() {
+    void provision_creates_the_suggested_index() {
         Statement statement = Statement.prepare(
                 "ADVISE AND PROVISION UPDATE orders SET total = 0 WHERE customer_id = :c", StatementOptions.FLEXIBLE);
         assertThat(statement.kind().needs()).isEqualTo(StatementKind.Needs.ADVISED_SCHEMA);

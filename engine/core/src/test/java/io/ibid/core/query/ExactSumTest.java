@@ -63,7 +63,7 @@ class ExactSumTest {
     }
 
     @Test
-    void a_million_numbers_carry_between_digits_and_leave_no_error() {
+    void a_million_additions_leave_no_rounding_error() {
         ExactSum sum = new ExactSum();
         for (int i = 0; i < 1_000_000; i++) {
             sum.add(Value.of(0.1), 1);

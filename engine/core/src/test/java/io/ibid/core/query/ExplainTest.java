@@ -37,7 +37,7 @@ class ExplainTest {
     }
 
     @Test
-    void an_index_scan_with_order_and_limit() {
+    void an_index_scan_in_order_needs_no_sort_operator() {
         dql.run("CREATE INDEX ry ON movies (rated, year DESC)");
         explains(
                 "SELECT year AS y FROM movies AS m WHERE rated = :r ORDER BY year LIMIT 2 OFFSET :o",
@@ -53,7 +53,7 @@ class ExplainTest {
     }
 
     @Test
-    void groups_and_a_sort() {
+    void a_grouped_query_is_sorted_after_its_aggregation() {
         explains(
                 "SELECT rated, COUNT(DISTINCT year) AS n FROM movies GROUP BY rated HAVING SUM(year) > 1 ORDER BY n DESC LIMIT 5",
                 """
@@ -71,7 +71,7 @@ class ExplainTest {
     }
 
     @Test
-    void ids_unions_and_counts() {
+    void a_plan_names_its_kind_of_scan() {
         dql.run("CREATE INDEX r ON movies (rated)");
         dql.run("CREATE INDEX y ON movies (year)");
         assertThat(names("SELECT DISTINCT m.*, MISSING year FROM movies m WHERE rated = 'R' OR year = 2001"))
@@ -93,7 +93,7 @@ class ExplainTest {
     }
 
     @Test
-    void statements_that_write_show_what_they_do_and_do_it_not() {
+    void a_write_is_explained_without_being_run() {
         explains(
                 "UPDATE movies APPLY n INCREMENT BY 2 SET rated = 'R', year = year + 1 UNSET x WHERE _id = '1' RETURNING _id",
                 """
@@ -129,7 +129,7 @@ class ExplainTest {
     }
 
     @Test
-    void it_is_no_query_to_observe_and_runs_where_a_select_does() {
+    void explain_is_read_only_even_for_a_delete() {
         Statement statement = Statement.prepare("EXPLAIN DELETE FROM movies", StatementOptions.FLEXIBLE);
         assertThat(statement.kind()).isEqualTo(StatementKind.EXPLAIN);
         assertThat(statement.innerKind()).isEqualTo(StatementKind.DELETE);

@@ -178,7 +178,7 @@ class ExpressionTest {
     }
 
     @Test
-    void membership_knows_nulls_and_lists_of_one() {
+    void membership_follows_three_valued_logic() {
         String arguments = "{\"arr\":[\"a\",\"b\"],\"n\":[1,null]}";
         Table.check("""
                 'a' IN :arr => true

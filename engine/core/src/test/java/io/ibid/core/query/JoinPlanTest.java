@@ -299,7 +299,7 @@ class JoinPlanTest {
     }
 
     @Test
-    void a_join_holds_no_rows_and_what_stands_above_it_is_bounded() {
+    void a_join_needs_memory_only_for_the_operators_above_it() {
         dql.run("CREATE INDEX ip ON inventory (product_id)");
         dql.run("CREATE INDEX st ON inventory (stock)");
         run(dql, "SELECT * FROM products p JOIN inventory i ON i.product_id = p._id", Limits.of(0, 0));

@@ -102,7 +102,7 @@ class JoinTest {
     }
 
     @Test
-    void an_inner_term_is_looked_up_for_each_row_and_never_scanned() {
+    void an_inner_term_is_looked_up_for_each_row() {
         dql.store.takeCalls();
         dql.run("SELECT c.name FROM customers c JOIN orders o ON o.customer = c._id AND o.total > 10");
         assertThat(dql.store.takeCalls())

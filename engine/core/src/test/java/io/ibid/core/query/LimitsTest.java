@@ -79,7 +79,7 @@ class LimitsTest {
     }
 
     @Test
-    void a_limit_bounds_the_memory_of_a_sort_and_streams_need_none() {
+    void only_the_rows_that_a_sort_keeps_need_memory() {
         assertThat(run("SELECT * FROM c ORDER BY n DESC LIMIT 10", Limits.of(0, 100_000)))
                 .hasSize(10);
         assertThat(run("SELECT * FROM c WHERE n >= 0", Limits.of(0, 0))).hasSize(2000);

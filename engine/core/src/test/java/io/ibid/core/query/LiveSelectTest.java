@@ -60,7 +60,7 @@ class LiveSelectTest {
     }
 
     @Test
-    void a_document_has_a_row_and_what_it_is_sorted_by() {
+    void a_live_select_exposes_the_parts_of_its_query() {
         LiveSelect select = select("SELECT a + 1 AS b, d FROM c ORDER BY b DESC, d LIMIT 3 OFFSET :o", "{\"o\":2}");
         LiveReading reading = select.reading();
         Row row = row("{\"_id\":1,\"a\":4,\"d\":\"x\",\"e\":7}");

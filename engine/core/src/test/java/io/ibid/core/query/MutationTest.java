@@ -232,7 +232,7 @@ class MutationTest {
     }
 
     @Test
-    void returning_shows_images_and_summarises() {
+    void returning_projects_the_affected_documents() {
         assertThat(dql.run("DELETE FROM cars WHERE n < 3 RETURNING COUNT(*) AS removed, MAX(n)"))
                 .isEqualTo("{\"($2)\":2,\"removed\":2}\n\"1\"\n\"2\"");
         assertThat(dql.run("EVICT FROM cars RETURNING cars.n, _id")).isEqualTo("{\"_id\":\"3\",\"n\":3}\n\"3\"");

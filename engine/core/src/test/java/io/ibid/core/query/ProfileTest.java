@@ -88,7 +88,7 @@ class ProfileTest {
     }
 
     @Test
-    void each_operator_tells_what_it_got_gave_and_took() {
+    void each_operator_reports_its_statistics() {
         List<Value.Struct> rows =
                 run("PROFILE SELECT color FROM cars WHERE lower(color) = 'red' ORDER BY year LIMIT 1");
         assertThat(rows).hasSize(2);
@@ -104,7 +104,7 @@ class ProfileTest {
     }
 
     @Test
-    void entries_and_documents_of_an_index_are_told_apart() {
+    void an_index_scan_is_profiled_apart_from_its_fetch() {
         dql.run("CREATE INDEX ix ON cars (color)");
         dql.run("CREATE INDEX iy ON cars (year)");
         assertThat(stats(run("/*+ {\"#profile\": true} */ SELECT * FROM cars WHERE color = 'red'")
@@ -116,7 +116,7 @@ class ProfileTest {
     }
 
     @Test
-    void the_envelope_says_what_was_asked_when_and_by_whom() {
+    void the_envelope_describes_the_request() {
         Value.Struct profile = (Value.Struct) run("PROFILE SELECT 1").getLast().get("~request_profile");
         assertThat(((Value.Text) profile.get("_id")).value()).matches("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
         assertThat(profile.get("database_id")).isEqualTo(Value.of("db"));

@@ -99,7 +99,7 @@ class QueryErrorTest {
     }
 
     @Test
-    void unknown_functions_and_counts_of_arguments_are_named() {
+    void an_invalid_call_names_its_function() {
         firstLines("""
                 SELECT lowr(a) => query/invalid unknown function lowr, did you mean lower? (line 1, column 8)
                 SELECT 1 + foo() => query/invalid unknown function foo (line 1, column 12)

@@ -160,7 +160,7 @@ class SelectTest {
     }
 
     @Test
-    void use_ids_takes_constants_and_the_condition_applies_afterwards() {
+    void use_ids_restricts_a_query_to_the_listed_ids() {
         ids("SELECT * FROM cars USE IDS '3', '1', '3', 'unknown'", "31");
         ids("SELECT * FROM cars c USE IDS '3', '1' WHERE c.year = 2010", "3");
         assertThat(dql.run("SELECT _id FROM cars USE IDS LIST :ids", "{\"ids\":[\"2\",\"4\"]}"))
@@ -298,7 +298,7 @@ class SelectTest {
     }
 
     @Test
-    void system_collections_are_read_and_unknown_ones_named() {
+    void only_known_system_collections_can_be_read() {
         dql.store.system("indexes", List.of((Value.Struct) Json.parse("{\"_id\":\"c.i\"}")));
         check("SELECT * FROM system:indexes", "{\"_id\":\"c.i\"}");
         check("SELECT COUNT(*) FROM system:indexes", "{\"($1)\":1}");
@@ -309,7 +309,7 @@ class SelectTest {
     }
 
     @Test
-    void results_stream_and_close_their_source() {
+    void closing_a_result_early_closes_its_source() {
         dql.store.takeCalls();
         Result result = dql.result("SELECT * FROM cars", "{}");
         assertThat(result.next()).isNotNull();

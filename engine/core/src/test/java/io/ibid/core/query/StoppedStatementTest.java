@@ -99,7 +99,7 @@ class StoppedStatementTest {
                 "SELECT a._id, b._id FROM c AS a JOIN c AS b ON b.n = a.n WHERE a._id < 20",
                 "SELECT ARRAY d FOR d IN date_range(0, 2000, 'ms', 1) WHEN d > 3 END FROM c LIMIT 2"
             })
-    void it_stops_and_gives_everything_back(String statement) {
+    void a_stopped_statement_releases_its_resources(String statement) {
         Counted free = new Counted(-1, -1);
         run(statement, free);
         assertThat(free.checks).isGreaterThan(30);

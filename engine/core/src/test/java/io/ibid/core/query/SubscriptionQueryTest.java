@@ -91,7 +91,7 @@ class SubscriptionQueryTest {
     }
 
     @Test
-    void system_collections_are_accepted_and_select_nothing() {
+    void a_system_collection_subscription_selects_nothing() {
         SubscriptionQuery query = query("SELECT * FROM system:data_sync_info", "{}");
         assertThat(query.isSystem()).isTrue();
         assertThat(query.isUnfiltered()).isFalse();

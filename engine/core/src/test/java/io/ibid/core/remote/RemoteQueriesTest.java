@@ -121,7 +121,7 @@ class RemoteQueriesTest {
     }
 
     @Test
-    void a_response_of_many_frames_arrives_as_it_was_and_never_fills_the_link() {
+    void a_large_response_arrives_without_filling_the_link() {
         byte[] body = new byte[1_000_000];
         new Random(5).nextBytes(body);
         device.setHandler((request, requester, done) -> {
@@ -161,7 +161,7 @@ class RemoteQueriesTest {
     }
 
     @Test
-    void two_requests_run_at_once_five_wait_and_more_are_refused() {
+    void a_request_beyond_the_full_queue_is_refused() {
         List<Consumer<RemoteResponse>> open = new ArrayList<>();
         device.setHandler((request, requester, done) -> {
             open.add(done);

@@ -32,7 +32,7 @@ class SearchQueryTest {
     }
 
     @Test
-    void not_binds_most_tightly_and_or_least() {
+    void operators_bind_by_their_precedence() {
         check("a b NOT c d OR e", "((a & (b - c) & d) | e)");
         check("a AND b AND NOT c NOT d", "(a & ((b - c) - d))");
         check("(a OR b) c NOT (d OR e)", "((a | b) & (c - (d | e)))");
@@ -95,7 +95,7 @@ class SearchQueryTest {
     }
 
     @Test
-    void any_text_parses_and_keeps_its_words() {
+    void parsing_any_text_keeps_its_words() {
         List<String> pieces =
                 List.of("x", " x ", " OR ", " NOT ", " AND ", "(", ")", "\"", "*", "-", " ", "茶", "㌔", "½", "\u0301");
         Random random = new Random(1);

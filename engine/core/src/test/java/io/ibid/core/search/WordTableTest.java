@@ -28,7 +28,7 @@ class WordTableTest {
     }
 
     @Test
-    void a_character_has_the_words_of_its_decomposition_and_words_are_stable() {
+    void equivalent_spellings_give_the_same_words() {
         for (int point = 0; point < 0x30000; point++) {
             String text = "a" + Character.toString(point) + "b";
             String words = words(text);

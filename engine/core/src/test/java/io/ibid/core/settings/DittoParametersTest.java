@@ -24,7 +24,7 @@ class DittoParametersTest {
     }
 
     @Test
-    void an_older_name_sets_the_current_parameter_and_warns() {
+    void an_older_name_is_an_alias_of_the_current_parameter() {
         assertThat(parameters.set(OLDER, Value.of(12)))
                 .isEqualTo(new Setting(
                         OLDER, Value.of(12), OLDER + " is an older name of mesh_chooser_max_wlan_connections"));

@@ -13,7 +13,7 @@ final class ListedPeerTest {
     }
 
     @Test
-    void entries_have_an_address_and_optionally_a_type() {
+    void an_entry_is_an_address_with_an_optional_type() {
         Value list = array("{'address':'tcp://10.0.0.7:4040','type':'force'}, {'address':'tcp://till-2:1/'},"
                 + " {'address':'tcp://[fe80::1%eth0]:65535','type':'candidate'}");
         assertThat(ListedPeer.Entries.ONLY.warning(list)).isNull();

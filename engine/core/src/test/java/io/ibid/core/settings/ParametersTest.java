@@ -31,7 +31,7 @@ class ParametersTest {
     }
 
     @Test
-    void a_value_in_force_is_shown_and_read() {
+    void reads_return_the_value_in_force() {
         assertThat(parameters.current().get(Catalogue.DQL_STRICT_MODE)).isFalse();
         assertThat(set("dql_strict_mode", "true")).isEqualTo("true");
         assertThat(parameters.current().get(Catalogue.DQL_STRICT_MODE)).isTrue();
@@ -50,7 +50,7 @@ class ParametersTest {
     }
 
     @Test
-    void a_value_of_a_wrong_type_or_out_of_bounds_is_refused_and_the_old_one_stays() {
+    void a_value_of_a_wrong_type_or_out_of_bounds_is_refused() {
         assertThat(refused("dql_strict_mode", "\"true\"")).isEqualTo("dql_strict_mode takes a boolean, not \"true\"");
         assertThat(refused("dql_select_strict_mode", "1"))
                 .isEqualTo("dql_select_strict_mode takes a boolean or null, not 1");
@@ -115,7 +115,7 @@ class ParametersTest {
     }
 
     @Test
-    void the_environment_gives_the_values_of_the_start_and_reset_goes_back_to_them() {
+    void the_environment_supplies_the_default_values() {
         Parameters started = new Parameters(
                 false,
                 Map.of(
@@ -149,7 +149,7 @@ class ParametersTest {
     }
 
     @Test
-    void what_is_read_at_the_start_only_stays_and_warns() {
+    void setting_a_startup_parameter_only_warns() {
         Setting setting = parameters.set("document_size_hard_limit_bytes", Value.of(4096));
         assertThat(setting.value()).isEqualTo(Value.of(5_242_880));
         assertThat(setting.warning())
@@ -160,7 +160,7 @@ class ParametersTest {
     }
 
     @Test
-    void what_has_no_effect_is_kept_and_warns() {
+    void a_parameter_without_effect_is_set_with_a_warning() {
         Setting setting = parameters.set("disable_replication_gc_on_evict", Value.TRUE);
         assertThat(setting.value()).isEqualTo(Value.TRUE);
         assertThat(setting.warning()).isEqualTo("disable_replication_gc_on_evict has no effect in this version");
@@ -168,7 +168,7 @@ class ParametersTest {
     }
 
     @Test
-    void unknown_directives_for_all_statements_are_kept_and_warn() {
+    void an_unknown_default_directive_is_set_with_a_warning() {
         Value directives = Json.parse("{\"#max_scan\":1}");
         Setting setting = parameters.set("dql_default_directives", directives);
         assertThat(setting.value()).isEqualTo(directives);

@@ -91,7 +91,7 @@ class BulkSorterTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 20, 300, 1_500, 1_000_000})
-    void the_last_operation_on_a_key_wins_in_any_order_and_the_files_are_few(int strayOneIn) throws IOException {
+    void the_last_operation_on_a_key_wins_in_any_order(int strayOneIn) throws IOException {
         Random random = new Random(strayOneIn);
         try (BulkSorter sorter = new BulkSorter(MemoryFile::new, 16 << 10, 1 << 20)) {
             fill(sorter, i -> random.nextInt(strayOneIn) == 0 ? random.nextInt(KEYS) : i);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class TreeTest {
 
     @Test
-    void stays_balanced_and_equal_to_a_sorted_map_under_random_updates() {
+    void random_updates_leave_a_balanced_sorted_map() {
         Random random = new Random(1);
         TreeMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
         Node root = null;
@@ -39,7 +39,7 @@ final class TreeTest {
     }
 
     @Test
-    void stays_balanced_when_keys_arrive_in_order_and_leave_from_one_end() {
+    void sequential_updates_keep_the_tree_balanced() {
         Node root = null;
         for (int i = 0; i < 4_096; i++) {
             root = Tree.put(root, key(i), key(i));

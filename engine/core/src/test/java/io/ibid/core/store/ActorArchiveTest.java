@@ -21,7 +21,7 @@ class ActorArchiveTest {
     private final MemoryStorage storage = new MemoryStorage();
 
     @Test
-    void archived_actors_keep_their_numbers_and_are_not_read_at_the_opening() {
+    void archived_actors_keep_their_numbers() {
         // The first half is written as by an earlier release, which has no archive.
         receiveIncrements(0, WRITERS / 2);
         try (Tuning.Scope small =

@@ -89,7 +89,7 @@ class ChangeIndexTest {
     }
 
     @Test
-    void a_scan_covers_the_collections_asked_for_and_by_default_those_of_users() {
+    void a_scan_covers_the_named_collections_or_those_of_users() {
         try (TestStore store = new TestStore(1)) {
             for (String collection : List.of("cars", "dogs", "__internal")) {
                 store.transact(tx -> tx.insert(

@@ -326,7 +326,7 @@ class CounterStartTest {
             PN_COUNTER | 10.5 | items = items + 1 | 12.5
             LIST (n COUNTER) | [{'_id':'a','n':0}] | items = array_update(items, 'a', {'n': 1}) | [{'_id':'a','n':2}]
             """)
-    void nested_counters_start_and_count_alike(String type, String start, String assignment, String result) {
+    void concurrent_counts_add_up_from_any_start(String type, String start, String assignment, String result) {
         ListPeer one = new ListPeer(1, type).insert(start);
         ListPeer two = new ListPeer(2, type).insert(start);
         one.run("UPDATE c SET " + assignment);
@@ -363,7 +363,7 @@ class CounterStartTest {
     }
 
     @Test
-    void an_id_that_is_inserted_again_and_again_has_a_bounded_vector() {
+    void a_repeatedly_inserted_id_has_a_bounded_vector() {
         for (int day = 1; day <= 40; day++) {
             play("a deletes, a creates " + day);
             assertThat(peer("a").items()).isEqualTo(String.valueOf(day));

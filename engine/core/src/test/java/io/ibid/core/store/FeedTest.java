@@ -80,7 +80,7 @@ class FeedTest {
     }
 
     @Test
-    void a_feed_that_begins_to_hide_husks_requires_a_requery_and_omits_them() {
+    void hiding_husks_replaces_their_events_with_a_requery() {
         try (TestStore other = new TestStore(2)) {
             ListPeer here = new ListPeer(store, "STRING").withoutSchema();
             ListPeer there = new ListPeer(other, "STRING").withoutSchema();
@@ -169,7 +169,7 @@ class FeedTest {
     }
 
     @Test
-    void a_document_enters_changes_and_leaves_the_condition() {
+    void events_follow_a_document_across_the_condition() {
         create("kw > 50", LARGE, false);
         store.upsert("{\"_id\":\"a\",\"kw\":40}");
         store.update("a", set("kw", "60"));
@@ -246,7 +246,7 @@ class FeedTest {
     }
 
     @Test
-    void a_store_has_no_trace_of_feeds_before_the_first_and_after_the_last() {
+    void a_store_without_feeds_has_no_trace_of_them() {
         store.upsert("{\"_id\":\"a\"}");
         assertThat(store.store.written().image().feeds()).isEqualTo(FeedSet.NONE);
         assertThat(entries(FeedKeys.TABLE)).isEmpty();
@@ -284,7 +284,7 @@ class FeedTest {
     }
 
     @Test
-    void the_check_finds_a_lost_event_and_a_salvage_keeps_the_feed() {
+    void a_salvage_turns_a_lost_event_into_a_requery() {
         create(null, LARGE, false);
         store.upsert("{\"_id\":\"a\"}");
         MemoryStorage damaged = store.storage.fork();

@@ -147,7 +147,7 @@ class FieldTypingTest {
     }
 
     @Test
-    void an_upsert_merges_and_removes_nothing() {
+    void an_upsert_merges_into_an_existing_map() {
         startWithMap();
         store.upsert("{\"_id\":\"x\",\"obj\":{\"c\":3}}");
         assertThat(shown()).isEqualTo("{\"obj\":{\"a\":1,\"b\":2,\"c\":3}}");
@@ -238,7 +238,7 @@ class FieldTypingTest {
     // ---- declared types
 
     @Test
-    void a_declared_counter_takes_integers_and_means_restart() {
+    void setting_a_declared_counter_restarts_it_at_an_integer() {
         Typing typing = declared(false, "n", FieldType.COUNTER);
         insert("{\"_id\":\"x\",\"n\":5}", typing);
         update(typing, increment("n", 2));
@@ -299,7 +299,7 @@ class FieldTypingTest {
     }
 
     @Test
-    void restart_sets_a_counter_and_an_absent_one_starts_at_zero() {
+    void a_counter_counts_from_zero_or_its_last_restart() {
         store.upsert("{\"_id\":\"x\"}");
         store.update("x", increment("n", 4));
         assertThat(shown()).isEqualTo("{\"n\":4}");

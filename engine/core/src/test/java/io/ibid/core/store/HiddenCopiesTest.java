@@ -87,7 +87,7 @@ class HiddenCopiesTest {
     }
 
     @Test
-    void only_undelivered_documents_are_retained_and_none_is_shown() {
+    void only_undelivered_documents_are_retained() {
         deliveredUpTo = store.upsert("{\"_id\":\"synced\"}");
         store.upsert("{\"_id\":\"unsynced\",\"n\":1}");
         store.evict("synced");
@@ -157,7 +157,7 @@ class HiddenCopiesTest {
     }
 
     @Test
-    void at_the_limit_an_eviction_is_rejected_and_a_rolled_back_one_does_not_count() {
+    void an_eviction_beyond_the_retention_limit_is_rejected() {
         retainAtMost(2);
         List.of("a", "b", "c").forEach(id -> store.upsert("{\"_id\":\"" + id + "\"}"));
         store.evict("a");

@@ -53,7 +53,7 @@ final class HiddenVariantsTest {
     }
 
     @Test
-    void a_declared_write_warns_once_and_ends_the_warnings_of_reads() {
+    void a_declared_write_ends_the_warnings_of_reads() {
         ListPeer peer = new ListPeer(1, "COUNTER").insert("10");
         peer.raw("UPDATE COLLECTION c (items REGISTER) SET items = 100");
         String decrement = "UPDATE c APPLY items INCREMENT BY -1 WHERE items > 0";
@@ -78,7 +78,7 @@ final class HiddenVariantsTest {
     }
 
     @Test
-    void a_bare_register_of_a_schema_reads_replaces_and_removes_a_map() {
+    void a_bare_register_of_a_schema_accepts_a_stored_map() {
         ListPeer peer = new ListPeer(1, "REGISTER REQUIRED").insert("'text'");
         peer.raw("UPDATE c SET items = {'a': {'b': 1}}");
         assertThat(peer.items()).isEqualTo("{'a':{'b':1}}");

@@ -66,7 +66,7 @@ class InsertTest {
     }
 
     @Test
-    void do_nothing_leaves_the_document_and_makes_no_commit() {
+    void do_nothing_leaves_an_existing_document_alone() {
         store.upsert("{\"_id\":\"x\",\"a\":1}");
         store.transact(tx -> assertThat(insert(tx, "{\"_id\":\"x\",\"a\":2}", Conflict.NOTHING))
                 .isNull());
@@ -209,7 +209,7 @@ class InsertTest {
     // ---- INITIAL
 
     @Test
-    void an_initial_document_is_written_where_the_id_is_unknown_and_nowhere_else() {
+    void an_initial_document_is_written_only_for_an_unknown_id() {
         store.transact(tx -> assertThat(initial(tx, "{\"_id\":\"x\",\"a\":1}")).isEqualTo(id("x")));
         assertThat(store.read("x")).isEqualTo("{\"_id\":\"x\",\"a\":1}");
         store.transact(tx -> assertThat(initial(tx, "{\"_id\":\"x\",\"a\":1}")).isNull());

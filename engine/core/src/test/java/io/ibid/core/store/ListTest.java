@@ -119,7 +119,7 @@ class ListTest {
     }
 
     @Test
-    void an_append_starts_an_absent_list_and_survives_a_concurrent_unset() {
+    void an_append_starts_an_absent_list() {
         one.run("INSERT INTO c DOCUMENTS ({'_id': 1})");
         assertThat(one.set("array_delete(items, 'a')")).isEmpty();
         concurrently("array_append(items, {'_id': 'a'})", "array_prepend({'_id': 'b'}, items)");
@@ -212,7 +212,7 @@ class ListTest {
     }
 
     @Test
-    void equal_defaults_are_one_event_and_two_versions_share_their_elements() {
+    void initial_lists_merge_without_duplicating_elements() {
         declare("LIST");
         ListPeer newer = new ListPeer(3, "LIST");
         String initial = "INSERT INTO c INITIAL DOCUMENTS ({'_id': 1, 'items': [1, 1, {'_id': 'a'}, %s]})";
@@ -294,7 +294,7 @@ class ListTest {
     }
 
     @Test
-    void a_wrong_value_fails_and_never_removes_the_list() {
+    void assigning_a_wrong_value_to_a_list_fails() {
         one.insert(ABC);
         assertFails("UPDATE c SET items = 7", "array");
         assertFails("UPDATE c SET items = array_append(items, {'_id': 'b'})", "two elements with the _id \"b\"");

@@ -221,7 +221,7 @@ class LongWorkTest {
     }
 
     @Test
-    void a_large_field_counts_once_and_only_for_the_current_row() {
+    void a_row_is_charged_once_for_a_large_field() {
         run("INSERT INTO c DOCUMENTS ({'a': :a}), ({'a': :a}), ({'a': :a})", numbers(20_000), Long.MAX_VALUE);
         select("SELECT array_length(a) + array_length(a) + a[0] FROM c", 700_000);
         select("SELECT * FROM c WHERE _id IS NOT NULL", 0);

@@ -149,7 +149,7 @@ class OpeningTest {
     }
 
     @Test
-    void a_store_that_never_had_a_mark_takes_one_and_stays_what_it_was() {
+    void an_unmarked_store_keeps_its_id_when_first_marked() {
         Store unmarked = open(Residence.UNKNOWN);
         StoreId id = unmarked.storeId();
         unmarked.close();

@@ -155,7 +155,7 @@ class PartsTest {
     }
 
     @Test
-    void a_commit_lists_its_documents_and_readers_see_it_only_when_it_is_published() {
+    void a_commit_in_parts_is_invisible_until_published() {
         MemoryStorage storage = filled();
         try (Store store = open(storage)) {
             store.limitBatches(SMALL);
@@ -275,7 +275,7 @@ class PartsTest {
     }
 
     @Test
-    void parts_that_belong_to_nothing_are_found_and_gone_with_the_next_open() {
+    void the_next_open_removes_orphaned_parts() {
         MemoryStorage storage = filled();
         Batch batch = new Batch();
         batch.put(Keys.part(2, 0), new byte[] {1});

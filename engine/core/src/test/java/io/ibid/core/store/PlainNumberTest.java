@@ -118,7 +118,7 @@ final class PlainNumberTest {
     }
 
     @Test
-    void one_transaction_inserts_a_number_and_counts() {
+    void a_number_counts_in_the_transaction_that_inserts_it() {
         assertThat(server.run(
                         "INSERT INTO c DOCUMENTS ({'_id': 1, 'items': 100})",
                         "UPDATE c APPLY items INCREMENT BY -1",

@@ -44,7 +44,7 @@ class ReaperTest {
     }
 
     @Test
-    void a_tombstone_goes_when_its_time_is_over_and_not_before() {
+    void a_tombstone_is_purged_only_after_its_ttl() {
         try (TestStore store = new TestStore(1)) {
             store.upsert("{\"_id\":\"x\",\"a\":1}");
             long deleted = store.delete("x");
@@ -187,7 +187,7 @@ class ReaperTest {
 
     @Test
     @Tag("slow")
-    void old_blocks_of_the_commit_chain_go_and_newer_commits_can_still_be_checked() {
+    void only_old_blocks_of_the_commit_chain_are_purged() {
         try (TestStore store = new TestStore(1)) {
             store.upsert("{\"_id\":\"x\",\"a\":0}");
             for (int i = 0; i < 3 * CommitChain.BLOCK; i++) {

@@ -395,7 +395,7 @@ class SaveTest {
     }
 
     @Test
-    void an_unchanged_copy_writes_nothing_and_a_move_writes_one_position() {
+    void a_save_writes_only_what_has_changed() {
         ListPeer peer = new ListPeer(1, "LIST").insert(elements("[A,B,C,D]"));
         assertThat(peer.written(save("[]", "[]"))).isEmpty();
         assertThat(peer.written(save(elements("[A,B,C]"), elements("[C,A,B]")))).containsExactly("items.C.moved");
@@ -470,7 +470,7 @@ class SaveTest {
     }
 
     @Test
-    void changes_is_no_reserved_word_and_other_assignments_may_follow() {
+    void changes_is_no_reserved_word() {
         ListPeer peer = new ListPeer(1, "COUNTER").insert("1");
         String update = "UPDATE c APPLY changes INCREMENT BY 1, changes FROM {} TO {'items': 2} SET note = 'x'";
         assertThat(peer.raw(update + " RETURNING [changes, items, note]")).isEqualTo("[1,3,'x']");

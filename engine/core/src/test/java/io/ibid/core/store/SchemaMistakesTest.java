@@ -109,7 +109,7 @@ final class SchemaMistakesTest {
             c WHERE ntoe = 1                 | did you mean note?
             cc                               | the collection cc is not declared
             """)
-    void a_subscription_warns_and_stays_the_same(String from, String warning) {
+    void a_schema_mistake_in_a_subscription_only_warns(String from, String warning) {
         StatementOptions declared = new ListPeer(1, "LIST").options;
         SubscriptionQuery query = subscription(from, declared);
         assertThat(query.warnings()).singleElement().asString().contains(warning);

@@ -157,7 +157,7 @@ class SchemaReadTest {
     }
 
     @Test
-    void plain_writes_keep_their_fast_paths_and_their_declared_types() {
+    void only_plain_writes_take_the_fast_paths_under_a_schema() {
         String plain = "{\"_id\":1,\"m\":{\"a\":1},\"n\":1,\"o\":{\"a\":1},\"r\":\"a\"}";
         assertThat(new TypedFields(TYPING).arePlain(TestStore.struct(plain))).isTrue();
         assertThat(new TypedFields(TYPING).arePlain(TestStore.struct("{\"t\":1}")))

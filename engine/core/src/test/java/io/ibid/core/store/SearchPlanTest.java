@@ -177,7 +177,7 @@ class SearchPlanTest {
     }
 
     @Test
-    void hints_choose_the_index_and_no_inverted_index_orders_or_covers() {
+    void an_inverted_index_serves_only_matching_conditions() {
         try (SearchedStore store = filled(30)) {
             String both = "EXPLAIN SELECT * FROM c $ WHERE MATCH(name, :q) AND array_contains(tags, 3) AND n = 6";
             for (String index : List.of("words", "tags", "n")) {

@@ -124,7 +124,7 @@ class StatementTest {
     }
 
     @Test
-    void strict_mode_writes_and_reads_registers() {
+    void strict_mode_treats_undeclared_fields_as_registers() {
         options = StatementOptions.STRICT;
         start("{'a':1}");
         assertThat(x()).isEqualTo("{\"obj\":{\"a\":1}}");
@@ -153,7 +153,7 @@ class StatementTest {
 
     @Test
     @Tag("slow")
-    void a_statement_sees_its_transaction_and_every_row_once() {
+    void a_statement_visits_every_row_once() {
         StringBuilder documents = new StringBuilder();
         for (int i = 0; i < 500; i++) {
             documents

@@ -200,7 +200,7 @@ class StoreTest {
     }
 
     @Test
-    void several_commits_may_wait_for_the_disk_and_are_published_in_order() {
+    void waiting_commits_become_visible_in_order() {
         try (TestStore store = new TestStore(1)) {
             List<Commit> waiting = new ArrayList<>();
             for (int i = 0; i < 5; i++) {

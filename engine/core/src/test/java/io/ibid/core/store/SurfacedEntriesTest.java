@@ -47,7 +47,7 @@ class SurfacedEntriesTest {
     }
 
     @Test
-    void a_salvage_keeps_what_is_intact_and_lists_what_has_left_a_trace() {
+    void a_salvage_loses_no_traceable_record_silently() {
         explore(List.of(Step.WRITE));
 
         assertThat(faults).isEmpty();

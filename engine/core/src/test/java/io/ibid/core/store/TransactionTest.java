@@ -77,14 +77,14 @@ class TransactionTest {
     }
 
     @Test
-    void writing_an_equal_value_is_a_mutation_and_unsetting_nothing_is_none() {
+    void a_write_is_a_mutation_unless_it_unsets_nothing() {
         store.upsert("{\"_id\":\"x\",\"a\":1}");
         assertThat(store.update("x", set("a", "1"))).isEqualTo(2);
         assertThat(store.update("x", unset("b"))).isEqualTo(2);
     }
 
     @Test
-    void a_deleted_document_leaves_a_tombstone_and_may_be_inserted_again() {
+    void a_deleted_document_may_be_inserted_again() {
         store.upsert("{\"_id\":\"x\",\"a\":1,\"b\":2}");
         store.delete("x");
         assertThat(store.record("x").isTombstone()).isTrue();
@@ -121,7 +121,7 @@ class TransactionTest {
     // ---- one transaction
 
     @Test
-    void a_transaction_reads_its_own_writes_and_nobody_else_does() {
+    void only_a_transaction_sees_its_uncommitted_writes() {
         store.upsert("{\"_id\":\"b\",\"v\":1}");
         store.upsert("{\"_id\":\"d\",\"v\":1}");
         store.transact(tx -> {

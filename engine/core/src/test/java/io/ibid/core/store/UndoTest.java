@@ -148,7 +148,7 @@ class UndoTest {
     }
 
     @Test
-    void a_devices_mistake_is_undone_and_the_servers_commit_in_the_span_stays() {
+    void an_undo_by_origin_spares_the_commits_of_others() {
         later(() -> till.update("x", set("price", "0"), increment("stock", 1_000)));
         long first = connect();
         long last = later(() -> server.update("x", set("name", "\"chai\"")));
@@ -197,7 +197,7 @@ class UndoTest {
     }
 
     @Test
-    void a_restored_document_can_be_deleted_and_restored_again() {
+    void a_document_can_be_restored_repeatedly() {
         later(() -> till.update("x", increment("stock", -3)));
         connect();
         later(() -> till.update("x", increment("stock", -7)));
@@ -342,7 +342,7 @@ class UndoTest {
     }
 
     @Test
-    void a_purged_tombstone_is_undone_and_reaches_a_device_that_has_missed_it() {
+    void a_deletion_can_be_undone_after_its_tombstone_is_purged() {
         long mistake = later(() -> server.delete("x"));
         purgeTombstones();
         assertThat(server.record("x")).isNull();

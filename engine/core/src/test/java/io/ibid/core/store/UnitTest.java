@@ -110,7 +110,7 @@ class UnitTest {
     }
 
     @Test
-    void a_unit_without_news_makes_no_commit_and_writes_no_token() {
+    void a_unit_without_news_writes_nothing() {
         sender.upsert("{\"_id\":\"a\",\"v\":1}");
         TestUnit.pull(store, TestUnit.since(sender, 0).token("one"));
         assertThat(store.store.head().unit(TestUnit.since(sender, 0).token("two")))
@@ -261,7 +261,7 @@ class UnitTest {
     }
 
     @Test
-    void unrequested_documents_are_dropped_and_held_ones_always_taken() {
+    void an_unrequested_document_is_taken_only_if_held() {
         sender.upsert("{\"_id\":\"a\",\"tenant\":\"mine\"}");
         sender.upsert("{\"_id\":\"b\",\"tenant\":\"other\"}");
         sender.settings = new WriteSettings(

@@ -295,7 +295,7 @@ class BinaryFormTest {
 
     @Test
     @org.junit.jupiter.api.Tag("slow")
-    void damaged_bytes_lead_to_a_malformed_exception_and_nothing_else() {
+    void damaged_bytes_raise_only_a_malformed_exception() {
         ValueGenerator choices = new ValueGenerator(65);
         byte[] typed = Arrays.copyOfRange(writtenTyped(), 0, writtenTyped().length);
         Fuzzing.total(66, g -> g.random().nextInt(4) == 0 ? typed : BinaryForm.encode(g.value()), bytes -> {

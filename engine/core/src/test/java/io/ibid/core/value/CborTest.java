@@ -135,7 +135,7 @@ class CborTest {
     }
 
     @Test
-    void keys_sort_by_their_encoded_bytes_and_so_by_length_first() {
+    void keys_sort_by_their_encoded_bytes() {
         Value.Struct struct = Value.Struct.builder()
                 .put("aa", Value.of(3))
                 .put("b", Value.of(2))
@@ -189,7 +189,7 @@ class CborTest {
     }
 
     @Test
-    void every_value_comes_back_and_has_one_encoding() {
+    void every_value_round_trips_through_one_encoding() {
         ValueGenerator generator = new ValueGenerator(11);
         Value before = Value.NULL;
         for (int round = 0; round < 30_000; round++) {

@@ -65,7 +65,7 @@ class DocumentIdTest {
 
     @Test
     @Tag("slow")
-    void it_comes_back_from_both_encodings_and_sorts_as_its_value() {
+    void the_encodings_of_an_id_agree_with_its_value() {
         ValueGenerator generator = new ValueGenerator(41);
         for (int round = 0; round < 20_000; round++) {
             DocumentId a = generator.documentId();

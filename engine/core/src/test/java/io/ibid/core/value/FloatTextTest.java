@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class FloatTextTest {
 
     @Test
-    void numbers_of_everyday_size_are_plain_and_others_have_an_exponent() {
+    void only_very_large_or_small_numbers_have_an_exponent() {
         assertThat(FloatText.of(0)).isEqualTo("0.0");
         assertThat(FloatText.of(-0.0)).isEqualTo("-0.0");
         assertThat(FloatText.of(1)).isEqualTo("1.0");
@@ -28,7 +28,7 @@ class FloatTextTest {
 
     @Test
     @Tag("slow")
-    void every_text_gives_its_number_back_and_is_no_integer() {
+    void every_text_parses_back_to_the_same_float() {
         ValueGenerator generator = new ValueGenerator(7);
         for (int i = 0; i < 100_000; i++) {
             double number = Double.longBitsToDouble(generator.random().nextLong());

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class MerkleSetTest {
     @Test
-    void it_agrees_with_a_tree_set_and_its_hash_ignores_its_history() {
+    void a_set_depends_only_on_its_members() {
         Random random = new Random(1);
         Set<Value> model = new TreeSet<>(ValueOrder.TOTAL);
         MerkleSet set = MerkleSet.EMPTY;

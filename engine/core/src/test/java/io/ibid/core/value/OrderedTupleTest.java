@@ -85,7 +85,7 @@ class OrderedTupleTest {
 
     @Test
     @Tag("slow")
-    void tuples_give_their_values_back_and_show_where_they_end() {
+    void tuples_are_read_back_from_inside_a_longer_key() {
         byte[] behind = {0x38, 0x61, 0x00};
         for (int i = 0; i < 5_000; i++) {
             boolean[] descending = {random.nextBoolean(), random.nextBoolean()};
@@ -121,7 +121,7 @@ class OrderedTupleTest {
     }
 
     @Test
-    void a_long_value_is_cut_off_sorts_where_it_belongs_and_says_so() {
+    void a_truncated_value_sorts_where_it_belongs() {
         String start = "x".repeat(OrderedTupleWriter.BODY_BYTES_MAX - 1);
         for (boolean descending : new boolean[] {false, true}) {
             ByteWriter out = new ByteWriter();

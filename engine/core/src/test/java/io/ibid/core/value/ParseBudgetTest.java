@@ -18,7 +18,7 @@ class ParseBudgetTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "0.5", "null", "\"\"", "\"\\n\"", "[]", "{}", "[[[[0]]]]"})
-    void both_formats_accept_what_fits_exactly_and_no_more(String element) {
+    void both_formats_enforce_the_budget_to_the_byte(String element) {
         String json = "[" + (element + ",").repeat(999) + element + "]";
         Value value = Json.parse(json);
         byte[] cbor = Cbor.encode(value);

@@ -94,7 +94,7 @@ class ValueOrderTest {
     }
 
     @Test
-    void equality_of_content_tells_an_integer_from_a_float_and_the_order_does_not() {
+    void canonical_equality_is_stricter_than_the_order() {
         assertThat(sign(Value.of(1), Value.of(1.0))).isZero();
         assertThat(ValueOrder.canonicallyEqual(Value.of(1), Value.of(1.0))).isFalse();
         assertThat(ValueOrder.canonicallyEqual(Value.of(0.0), Value.of(-0.0))).isFalse();
@@ -102,7 +102,7 @@ class ValueOrderTest {
 
     @Test
     @Tag("slow")
-    void a_struct_keeps_its_names_sorted_and_the_last_value_of_each() {
+    void a_struct_builder_behaves_like_a_sorted_map() {
         ValueGenerator generator = new ValueGenerator(23);
         for (int round = 0; round < 5_000; round++) {
             java.util.TreeMap<String, Value> expected = new java.util.TreeMap<>(ValueOrder.KEYS);

@@ -34,7 +34,7 @@ class Lz4BlockTest {
     }
 
     @Test
-    void each_codec_expands_the_blocks_of_the_other_and_ours_are_as_small() {
+    void the_codec_is_on_a_par_with_the_reference() {
         long ourBytes = 0;
         long theirBytes = 0;
         for (int i = 0; i < 1_000; i++) {

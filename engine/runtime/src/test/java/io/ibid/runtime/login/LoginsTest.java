@@ -267,7 +267,7 @@ class LoginsTest {
     }
 
     @Test
-    void a_secret_is_used_at_a_dial_and_renewed_only_while_the_server_is_dialled() {
+    void a_secret_is_used_only_while_its_server_is_dialled() {
         logins.use(MAIN, "staff", () -> new Logins.Secret("staff", "ann"));
         logins.setDialled(List.of(MAIN.toString()));
         host.advance(10_000);

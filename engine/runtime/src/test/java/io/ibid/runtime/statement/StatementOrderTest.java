@@ -15,7 +15,7 @@ class StatementOrderTest {
     private final StatementOrder order = new StatementOrder(Runnable::run, idle -> isIdle = true);
 
     @Test
-    void neighbours_of_one_kind_run_together_and_all_others_in_turn() {
+    void only_adjacent_reads_or_writes_run_together() {
         submit(WRITE, "insert", "update");
         submit(READ, "select", "count");
         submit(EXCLUSIVE, "create", "drop");

@@ -20,7 +20,7 @@ class AddressesTest {
     }
 
     @Test
-    void the_own_server_comes_first_and_the_device_is_a_guest_at_the_others() {
+    void the_device_is_a_guest_at_all_but_its_own_server() {
         assertThat(dialled(OWN, "https://other.test"))
                 .containsExactly("wss://main.test/_ditto", "wss://other.test/_ditto");
         assertThat(guestAt).containsExactly(ServerAddress.parse("wss://other.test"));
@@ -34,7 +34,7 @@ class AddressesTest {
     }
 
     @Test
-    void an_invalid_url_is_reported_and_the_later_ones_are_still_dialled() {
+    void an_invalid_url_is_skipped_with_an_error() {
         assertThat(dialled(null, "kitchen:4080", "ws://localhost")).containsExactly("ws://localhost/_ditto");
         assertThat(errors).singleElement().asString().contains("kitchen:4080");
     }

@@ -12,7 +12,7 @@ class SetterOrderTest {
     private final List<String> ended = new ArrayList<>();
 
     @Test
-    void setters_wait_for_one_in_flight_and_a_failure_ends_only_its_own() {
+    void setters_run_in_order_even_after_a_failure() {
         List<Consumer<Throwable>> inFlight = new ArrayList<>();
         order.add(inFlight::add, failure -> ended.add("slow"));
         order.add(

@@ -106,7 +106,7 @@ final class NeighbourTableTest {
     }
 
     @Test
-    void loopback_comes_first_then_the_newest_address_and_link_local_gets_a_scope() throws Exception {
+    void addresses_are_listed_in_order_of_preference() throws Exception {
         hear(neighbour(1, "10.0.0.1", "fe80::1"), TTL_MS);
         hear(neighbour(1, "127.0.0.1"), TTL_MS);
         hear(neighbour(1, "10.0.0.2", "fd00::2"), TTL_MS);
@@ -191,7 +191,7 @@ final class NeighbourTableTest {
     }
 
     @Test
-    void floods_are_bounded_and_displace_no_neighbour() throws Exception {
+    void a_flood_displaces_no_neighbour() throws Exception {
         hear(neighbour(1, "10.0.0.1"), TTL_MS);
         for (int i = 1; i <= 100; i++) {
             table.onAnnounced("eth0", "forged-" + i, Map.of("key", "x".repeat(100)), TTL_MS);

@@ -118,7 +118,7 @@ final class DataCipherTest {
     }
 
     @Test
-    void a_changed_line_is_damaged_and_a_cut_one_is_torn() {
+    void a_damaged_line_is_told_from_a_torn_one() {
         String line = SealedLines.seal(cipher, "größe!");
         assertThat(SealedLines.open(cipher, line)).isEqualTo("größe!");
         for (int i = 0; i < line.length(); i++) {

@@ -107,7 +107,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void a_floor_above_the_version_vector_ends_the_session_and_changes_nothing() throws Exception {
+    void a_floor_above_the_version_vector_ends_the_session() throws Exception {
         long before = victim.publishedCommit();
         try (HostileRemotePeer remote = hostile(2).open()) {
             Delta good = HostileRemotePeer.insert(now(), HostileRemotePeer.actor(1), Value.of(1));
@@ -209,7 +209,7 @@ class HostilePeersTest {
     }
 
     @Test
-    void an_ack_of_another_commit_ends_the_session_and_confirms_nothing() throws Exception {
+    void an_ack_of_another_commit_ends_the_session() throws Exception {
         try (HostileRemotePeer remote = hostile(7).open()) {
             remote.await(Message.Cut.class);
             remote.say(new Message.Ack(1_000_000));
@@ -318,7 +318,7 @@ class HostilePeersTest {
 
     @Test
     @Tag("long") // the peer must be back within its penalty of a second
-    void whoever_was_cut_is_kept_away_longer_each_time_and_can_read_why() throws Exception {
+    void the_backoff_grows_with_each_protocol_violation() throws Exception {
         long last = 0;
         for (int i = 0; i < 3; i++) {
             long keptAwayMs = 0;

@@ -23,7 +23,7 @@ class LogFilesTest {
     }
 
     @Test
-    void a_failed_rotation_leaves_no_file_and_the_log_goes_on() throws IOException {
+    void the_log_recovers_from_a_failed_rotation() throws IOException {
         try (LogFiles files = oneLinePerFile()) {
             files.append("first\n");
             Files.delete(folder.resolve("ibid.log"));

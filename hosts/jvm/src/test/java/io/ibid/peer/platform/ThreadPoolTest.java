@@ -69,7 +69,7 @@ class ThreadPoolTest {
     }
 
     @Test
-    void a_refused_thread_starts_later_and_keeps_its_interrupt() {
+    void a_refused_thread_keeps_its_interrupt_until_it_starts() {
         refuseThreads();
         CompletableFuture<Boolean> wasInterrupted = new CompletableFuture<>();
         DaemonThread thread = new DaemonThread("late", () -> wasInterrupted.complete(Thread.interrupted()));

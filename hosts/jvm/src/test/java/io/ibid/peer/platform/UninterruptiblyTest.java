@@ -11,7 +11,7 @@ class UninterruptiblyTest {
     private final CountDownLatch open = new CountDownLatch(0);
 
     @Test
-    void an_interrupted_wait_starts_again_and_the_interrupt_is_restored() {
+    void an_interrupt_is_deferred_until_the_wait_ends() {
         Uninterruptibly.await(open::await);
         assertThat(Thread.interrupted()).isFalse();
 

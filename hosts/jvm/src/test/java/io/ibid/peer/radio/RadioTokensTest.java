@@ -57,7 +57,7 @@ final class RadioTokensTest {
     }
 
     @Test
-    void a_response_serves_each_credential_and_no_bit_of_it_identifies_the_device() {
+    void only_a_credential_links_a_response_to_its_device() {
         String[] credentials = {"key", "member", "next"};
         RadioTokens tokens = tokens("demo", 7, credentials);
         byte[] nonce = tokens.newProbeNonce();

@@ -30,7 +30,7 @@ final class AttachmentKillTest {
     Path folder;
 
     @Test
-    void what_was_taken_in_survives_and_what_was_not_leaves_nothing() throws IOException, InterruptedException {
+    void an_attachment_survives_a_kill_whole_or_not_at_all() throws IOException, InterruptedException {
         Random random = new Random(1);
         for (int round = 0; round < 3; round++) {
             List<String> acknowledged = takeInUntilKilled(random.nextInt(150));

@@ -45,7 +45,7 @@ class FullHeapRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"snapshot", "sync", "listener", "task", "observer"})
-    void the_write_succeeds_and_is_observed(String step, @TempDir Path folder) {
+    void a_write_is_observed_despite_a_full_heap(String step, @TempDir Path folder) {
         AtomicInteger observed = new AtomicInteger(-1);
         AtomicInteger commits = new AtomicInteger();
         DatabaseOptions options = DatabaseOptions.server(folder, "t");

@@ -73,7 +73,7 @@ class IndexStatementsTest {
     }
 
     @Test
-    void an_index_is_created_built_listed_kept_and_dropped(@TempDir Path directory) {
+    void an_index_exists_from_its_creation_to_its_drop(@TempDir Path directory) {
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(directory, "test"))) {
             for (int i = 0; i < 3; i++) {
                 run(

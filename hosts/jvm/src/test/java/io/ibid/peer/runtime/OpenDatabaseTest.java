@@ -70,7 +70,7 @@ class OpenDatabaseTest {
     }
 
     @Test
-    void many_threads_write_at_once_and_nothing_is_lost() throws Exception {
+    void concurrent_writers_lose_nothing() throws Exception {
         try (OpenDatabase database = open()) {
             List<Thread> threads = new ArrayList<>();
             for (int t = 0; t < 8; t++) {
@@ -89,7 +89,7 @@ class OpenDatabaseTest {
     }
 
     @Test
-    void an_observer_gets_the_first_result_and_then_the_newest_after_each_change() throws Exception {
+    void an_observer_gets_each_new_result_of_its_query() throws Exception {
         BlockingQueue<List<String>> seen = new LinkedBlockingQueue<>();
         try (OpenDatabase database = open();
                 Observer observer = database.observe(

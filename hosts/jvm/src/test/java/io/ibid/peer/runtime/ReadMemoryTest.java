@@ -64,7 +64,7 @@ class ReadMemoryTest {
 
     @Test
     @Tag("slow")
-    void an_observer_waits_for_memory_and_then_blames_its_query() throws InterruptedException {
+    void an_observer_fails_only_after_waiting_for_memory() throws InterruptedException {
         run("INSERT INTO c DOCUMENTS ({'_id': 1, 's': :s})", "x".repeat(300_000));
         run("ALTER SYSTEM SET dql_total_memory_mb = 1");
         String distinct = "SELECT DISTINCT s FROM c";

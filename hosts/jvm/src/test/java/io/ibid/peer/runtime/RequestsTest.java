@@ -164,7 +164,7 @@ class RequestsTest {
     }
 
     @Test
-    void rows_of_the_history_can_be_deleted_and_no_other_system_rows() {
+    void only_history_rows_can_be_deleted_among_system_rows() {
         run("ALTER SYSTEM SET dql_request_history_qualifiers = {'threshold_ms': 0}");
         run("SELECT 1");
         run("SELECT 2");

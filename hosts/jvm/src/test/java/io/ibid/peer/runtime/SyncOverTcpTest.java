@@ -41,7 +41,7 @@ class SyncOverTcpTest {
     }
 
     @Test
-    void documents_reach_a_peer_over_two_hops_and_a_server_takes_everything() {
+    void a_document_reaches_a_server_over_two_hops() {
         try (OpenDatabase first = open("t");
                 OpenDatabase middle = open("t");
                 OpenDatabase server =
@@ -56,7 +56,7 @@ class SyncOverTcpTest {
     }
 
     @Test
-    void a_download_of_more_than_may_be_staged_waits_alone_and_the_log_says_so() {
+    void an_oversized_download_does_not_block_live_sync() {
         try (LogLines log = new LogLines("io.ibid.core.sync.receive");
                 OpenDatabase one = open("t");
                 OpenDatabase other = OpenDatabase.open(

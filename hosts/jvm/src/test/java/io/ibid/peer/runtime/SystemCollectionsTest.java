@@ -89,7 +89,7 @@ class SystemCollectionsTest {
     }
 
     @Test
-    void a_device_has_a_log_to_query_and_a_server_has_none() {
+    void only_a_device_has_a_log_to_query() {
         reopen(false, new TreeMap<>());
         String count = "SELECT COUNT(*) FROM system:logs";
         assertThat(rows(count, Caller.HTTP_ADMIN)).hasSize(1);
@@ -103,7 +103,7 @@ class SystemCollectionsTest {
     }
 
     @Test
-    void a_loss_is_listed_and_diagnosed_until_it_is_dismissed() {
+    void a_loss_is_reported_until_it_is_dismissed() {
         reopen(false, new TreeMap<>());
         Loss event = new Loss(Loss.DAMAGED, "A file is damaged.");
         DocumentKey order = new DocumentKey("orders", DocumentId.of(Value.of(7)));
@@ -157,7 +157,7 @@ class SystemCollectionsTest {
 
     @Test
     @Tag("slow")
-    void system_info_has_one_row_per_figure_and_takes_them_again_when_they_are_old() {
+    void system_info_samples_its_figures_at_an_interval() {
         reopen(false, Map.of("DITTO_TOMBSTONE_TTL_HOURS", "24"));
         run("INSERT INTO c DOCUMENTS ({'_id': 1}), ({'_id': 2})");
         String documents = "SELECT value FROM system:system_info WHERE _id = 'store:collection_num_docs[c]'";

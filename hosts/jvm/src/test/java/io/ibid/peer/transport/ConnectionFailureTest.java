@@ -147,7 +147,7 @@ class ConnectionFailureTest {
 
     @Test
     @Tag("slow")
-    void a_wrong_or_missing_shared_key_and_a_url_of_a_peer_port_are_named() throws Exception {
+    void a_security_mismatch_is_reported_once_with_its_cause() throws Exception {
         String secured = listener("shop", newKey());
         assertReportedOnce(dial(secured, newKey()), "wrong shared key");
         assertReportedOnce(dial(secured, null), "this peer has no shared key");

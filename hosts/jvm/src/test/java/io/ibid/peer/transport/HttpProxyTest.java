@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The data that a forward proxy can see. {@code ForwardProxyTest} syncs through one. */
 class HttpProxyTest {
     @Test
-    void plain_requests_are_forwarded_and_a_refused_tunnel_is_named() throws IOException {
+    void the_client_sends_its_requests_to_the_proxy() throws IOException {
         ProxySelector before = ProxySelector.getDefault();
         WebClient client = new WebClient();
         try (MockServer proxy = new MockServer(target -> MockServer.response("403 No", ""));

@@ -289,7 +289,7 @@ class PeerIdentityTest {
     }
 
     @Test
-    void a_token_is_renewed_at_half_its_lifetime_and_the_links_go_on() throws Exception {
+    void renewing_a_token_keeps_the_links_open() throws Exception {
         OpenDatabase other = listening(loggedIn(PROVIDER));
         BlockingQueue<String> connections = transportsOf(other);
         OpenDatabase device = device();

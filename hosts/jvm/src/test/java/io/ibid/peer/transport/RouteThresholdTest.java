@@ -73,7 +73,7 @@ class RouteThresholdTest {
     }
 
     @Test
-    void a_large_response_waits_for_the_pacing_of_a_link_and_a_small_one_does_not() {
+    void only_a_large_response_waits_for_the_pacing_of_a_link() {
         RelayChain.End slow = chain.end(1, 0);
         slow.bulkAllowance = 0;
         assertThat(chain.outcome()).isEqualTo("rows");

@@ -148,7 +148,7 @@ class RoutedQueryTest {
     }
 
     @Test
-    void the_permissions_of_the_requester_count_and_not_those_of_the_relay() {
+    void only_the_permissions_of_the_requester_count() {
         RelayChain.Peer requester = chain.peers.getFirst();
         for (String lacking : List.of("{\"read\":{\"everything\":true}}", "{\"remoteQuery\":true}")) {
             requester.logIn(authority, grant("ann", Permissions.parse((Value.Struct) Json.parse(lacking))));
@@ -279,7 +279,7 @@ class RoutedQueryTest {
     }
 
     @Test
-    void a_broken_route_fails_the_request_at_once_and_cancels_it_at_the_device() {
+    void a_broken_route_ends_the_request_at_both_ends() {
         chain.responder = running::add;
         chain.send().run();
         chain.run();

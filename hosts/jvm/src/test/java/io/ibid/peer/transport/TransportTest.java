@@ -195,7 +195,7 @@ class TransportTest {
     }
 
     @Test
-    void garbage_closes_its_own_connection_and_no_other() throws Exception {
+    void garbage_closes_only_its_own_connection() throws Exception {
         Recorder accepting = new Recorder();
         Transport.Listener listener = transport.listen(ANY_PORT, accepting::connected);
         Recorder dialling = new Recorder();

@@ -129,7 +129,7 @@ class CompileScriptTest {
     }
 
     @Test
-    void arm64_has_an_image_of_its_own_and_needs_a_jdk_for_that_processor() throws Exception {
+    void an_arm64_image_is_built_with_an_arm64_jdk() throws Exception {
         assertRejected(compile().with("IBID_IMAGE_PLATFORM", "linux-riscv64"), "and not for linux-riscv64");
         for (String tool : List.of("gcc", "nm", "objcopy")) {
             writeScript("bin/aarch64-linux-gnu-" + tool, "");
@@ -147,7 +147,7 @@ class CompileScriptTest {
     }
 
     @Test
-    void a_failed_build_names_its_cause_and_is_not_cached() throws Exception {
+    void each_failed_build_names_its_own_cause() throws Exception {
         writeScript("jdk/bin/java", "[ $1 = --describe-module ] || { echo java.lang.OutOfMemoryError; exit 3; }");
         assertRejected(compile(), "ran out of memory");
         writeScript("jdk/bin/java", "[ $1 = --describe-module ] || { echo 'Error: no such method'; exit 1; }");

@@ -64,7 +64,7 @@ class ImageLibraryTest {
     }
 
     @Test
-    void the_library_needs_no_java_stays_loaded_and_has_no_writable_code() throws Exception {
+    void the_library_is_linked_to_load_safely_in_any_process() throws Exception {
         String headers = Command.of("readelf", "--wide", "--segments", "--dynamic", library)
                 .output();
         assertThat(headers).contains("NODELETE").containsPattern("GNU_STACK .* RW ");

@@ -99,7 +99,7 @@ class ImageParityTest {
     }
 
     @Test
-    void a_class_that_is_not_registered_is_an_error_and_not_an_absent_class() throws Exception {
+    void looking_up_an_unregistered_class_is_an_error() throws Exception {
         Command.Result result = image.inImage("conscrypt").run();
         assertThat(result.code()).isOne();
         assertThat(result.output()).contains("MissingReflectionRegistrationError");

@@ -28,7 +28,7 @@ class WasmCompilerTest {
     }
 
     @Test
-    void a_missing_call_fails_the_build_and_names_its_caller(@TempDir Path folder) {
+    void a_missing_call_fails_the_build_with_its_callers_name(@TempDir Path folder) {
         assertThatThrownBy(() -> WasmCompiler.main(new String[] {Blocking.class.getName(), folder.toString()}))
                 .hasMessageContainingAll("java.util.concurrent.Semaphore was not found", "Blocking.permits");
         assertThat(folder).isEmptyDirectory();

@@ -12,7 +12,7 @@ class LoopTest {
     private final List<String> ran = new ArrayList<>();
 
     @Test
-    void timers_fire_by_time_and_then_in_order_unless_cancelled() {
+    void uncancelled_timers_fire_in_order_of_their_deadlines() {
         loop.after(Long.MAX_VALUE, () -> ran.add("never"));
         loop.after(20, () -> ran.add("second"));
         loop.after(20, () -> ran.add("third"));
@@ -26,7 +26,7 @@ class LoopTest {
     }
 
     @Test
-    void a_task_that_throws_is_reported_and_the_next_runs() {
+    void a_task_that_throws_does_not_stop_the_loop() {
         loop.onFailure(failure -> ran.add(String.valueOf(failure.getMessage())));
         loop.execute(() -> {
             throw new AssertionError("broken");

@@ -97,7 +97,7 @@ class WasmParityTest {
     }
 
     @Test
-    void a_stack_overflow_is_reported_once_and_stops_the_instance() throws Exception {
+    void a_stack_overflow_stops_the_instance() throws Exception {
         assertThat(probe.node("crash.mjs").output().lines())
                 .containsExactly("reported RangeError", "threw RangeError", "threw RangeError");
     }

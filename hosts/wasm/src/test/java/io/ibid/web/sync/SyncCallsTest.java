@@ -111,7 +111,7 @@ class SyncCallsTest {
     }
 
     @Test
-    void one_page_is_asked_to_log_in_and_another_if_that_hangs_or_closes() {
+    void one_page_at_a_time_is_asked_to_log_in() {
         start("a");
         Sent first = call("a", "auth.handler", "{}");
         Sent second = call("b", "auth.handler", "{}");
@@ -125,7 +125,7 @@ class SyncCallsTest {
     }
 
     @Test
-    void a_logout_stops_all_pages_and_discards_a_login_in_flight() {
+    void a_logout_overrides_a_login_in_flight_on_any_page() {
         logIn("ann");
         Sent logouts = call("b", "page.logouts", "{}");
         start("b");
@@ -189,7 +189,7 @@ class SyncCallsTest {
     }
 
     @Test
-    void all_pages_follow_a_lock_and_a_switch_but_no_switch_from_before_the_lock() {
+    void all_pages_follow_the_newest_lock_or_switch() {
         logIn("ann");
         call("a", "auth.remember", "{'secret': '1111'}").reply();
         Sent status = call("b", "auth.observe", "{}");
@@ -259,7 +259,7 @@ class SyncCallsTest {
     }
 
     @Test
-    void a_new_leader_waits_for_all_pages_and_syncs_until_the_last_stops() {
+    void a_new_leader_syncs_on_behalf_of_all_pages() {
         call(
                 "a",
                 "transports.set",

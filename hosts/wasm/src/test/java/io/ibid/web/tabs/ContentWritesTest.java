@@ -17,7 +17,7 @@ class ContentWritesTest {
     /** The larger transaction has spilled to the scratch storage. */
     @ParameterizedTest
     @ValueSource(ints = {1, 20})
-    void a_transaction_adds_contents_and_keeps_its_writes(int documents) {
+    void adding_blobs_keeps_the_writes_of_a_transaction(int documents) {
         tabs.execute("INSERT INTO d DOCUMENTS ({'_id': 1, 'old': true}), ({'_id': 2, 'n': 1}), ({'_id': 3})")
                 .reply();
         Value token = tabs.send("a", "transaction.begin", Value.Struct.EMPTY).reply();

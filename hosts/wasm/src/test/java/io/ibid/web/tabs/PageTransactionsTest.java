@@ -37,7 +37,7 @@ class PageTransactionsTest {
     }
 
     @Test
-    void a_tab_that_dies_frees_the_lock_and_its_place_in_the_queue() {
+    void the_transactions_of_a_dead_tab_block_no_other_tab() {
         Value.Struct transaction = beginAndInsert();
         tabs.send("a", "transaction.begin", Value.Struct.EMPTY);
         Sent other = tabs.execute("b", INSERT);
@@ -60,7 +60,7 @@ class PageTransactionsTest {
     }
 
     @Test
-    void statements_renew_the_lease_and_an_idle_transaction_loses_it() {
+    void only_an_idle_transaction_loses_its_lease() {
         Value.Struct transaction = beginAndInsert();
         Sent other = tabs.execute(INSERT);
         for (int i = 0; i < 2; i++) {
@@ -133,7 +133,7 @@ class PageTransactionsTest {
     }
 
     @Test
-    void closing_rolls_back_and_finishes_the_writes_behind() {
+    void closing_finishes_writes_queued_behind_a_transaction() {
         beginAndInsert();
         tabs.send("b", "transaction.begin", Value.Struct.EMPTY);
         tabs.send("c", "transaction.begin", Value.Struct.EMPTY.with("isReadOnly", Value.TRUE));

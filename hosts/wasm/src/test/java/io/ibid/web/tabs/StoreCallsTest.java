@@ -99,7 +99,7 @@ class StoreCallsTest {
     }
 
     @Test
-    void an_observer_sends_only_changed_rows_and_only_when_asked() {
+    void an_observer_sends_only_changed_rows_on_request() {
         tabs.execute("INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 1}), ({'_id': 2, 'n': 2}), ({'_id': 3, 'n': 3})");
         Sent observer = tabs.send("a", "store.observe", Tabs.query("SELECT * FROM c ORDER BY n"));
         assertThat(Tabs.rows(observer.events().getFirst())).hasSize(3);
@@ -113,7 +113,7 @@ class StoreCallsTest {
     }
 
     @Test
-    void an_observer_follows_the_schema_and_still_waits_until_it_is_asked() {
+    void an_observer_reports_a_schema_change_on_request() {
         tabs.execute("INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 1, 'other': 1})");
         Sent observer = tabs.send("a", "store.observe", Tabs.query("SELECT * FROM c WHERE n > 0"));
         Runnable next =

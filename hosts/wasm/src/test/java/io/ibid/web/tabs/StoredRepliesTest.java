@@ -118,7 +118,7 @@ class StoredRepliesTest {
     }
 
     @Test
-    void a_bulk_write_stores_its_stored_reply_and_removes_the_settled_one() {
+    void a_bulk_write_replaces_the_settled_reply_with_its_own() {
         tabs.execute(INSERT).reply();
         Value document = Value.Struct.EMPTY.with("text", Value.of("x".repeat(100_000)));
         Value.Struct arguments = Value.Struct.EMPTY.with("all", new Value.Array(Collections.nCopies(120, document)));

@@ -102,7 +102,7 @@ class StoredFoldersTest {
 
     /** The integrity check computes every entry again, so this fails if an entry's format changes. */
     @Test
-    void a_stored_array_index_is_kept_and_a_full_text_index_is_rebuilt() throws IOException {
+    void search_indexes_of_release_0_4_0_stay_usable() throws IOException {
         unzip("0.4.0-search");
         DatabaseOptions options = DatabaseOptions.peer(folder.resolve("demo"), "demo");
         assertThat(Inspection.run(options)).isEmpty();

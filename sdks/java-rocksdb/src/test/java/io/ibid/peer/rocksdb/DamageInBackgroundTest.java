@@ -33,7 +33,7 @@ class DamageInBackgroundTest {
     private Path folder;
 
     @Test
-    void writes_fail_with_the_damaged_file_and_a_remedy_while_reads_continue() throws Exception {
+    void background_damage_fails_only_writes() throws Exception {
         for (int i = 0; i < FILES; i++) {
             try (RocksStorage storage = new RocksStorage(folder, Profile.SMALL)) {
                 storage.write(batch(i));

@@ -83,8 +83,7 @@ final class NativeLibraryTest {
 
     @Test
     @Tag("slow")
-    void concurrent_starts_leave_one_whole_library_and_nothing_else()
-            throws InterruptedException, ExecutionException, IOException {
+    void concurrent_starts_each_get_a_whole_library() throws InterruptedException, ExecutionException, IOException {
         try (ExecutorService starts = Executors.newFixedThreadPool(4)) {
             List<Callable<Path>> unpacks = new ArrayList<>();
             for (int i = 0; i < 4; i++) {

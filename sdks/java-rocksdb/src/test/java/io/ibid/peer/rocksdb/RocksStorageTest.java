@@ -52,7 +52,7 @@ final class RocksStorageTest {
     }
 
     @Test
-    void the_end_of_the_key_space_belongs_to_the_storage_and_is_not_seen() {
+    void the_reserved_end_of_the_key_space_is_inaccessible() {
         byte[] reserved = Reserved.POSITION.clone();
         try (RocksStorage storage = new RocksStorage(folder, Profile.SMALL)) {
             storage.write(put("a", 1));

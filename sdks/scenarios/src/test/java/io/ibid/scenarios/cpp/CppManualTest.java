@@ -63,7 +63,7 @@ final class CppManualTest {
     }
 
     @Test
-    void with_diagnostics_the_linker_names_the_remedy_and_that_works() throws Exception {
+    void the_linker_names_a_working_remedy_for_diagnostics() throws Exception {
         copyPackage();
         Files.writeString(folder.resolve("app.cpp"), """
                 #include "Ibid.h"

@@ -66,7 +66,7 @@ final class DartPackageTest {
     }
 
     @Test
-    void the_guide_installs_runs_and_compiles() throws Exception {
+    void the_steps_of_the_guide_build_an_app_that_syncs() throws Exception {
         Files.writeString(
                 app.resolve("main.dart"), server.withPort(GUIDE.blocks("dart").getFirst()));
         StringBuilder snippets = new StringBuilder(SNIPPETS_HEAD);

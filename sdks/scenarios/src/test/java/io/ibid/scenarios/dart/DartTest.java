@@ -36,7 +36,7 @@ final class DartTest extends ScenarioSuite {
     }
 
     @Test
-    void the_tests_pass_and_their_program_ends_by_itself(@TempDir Path folder) throws Exception {
+    void the_tests_of_the_sdk_pass(@TempDir Path folder) throws Exception {
         Path tests = folder.resolve("tests.dill");
         dart.dart("compile", "kernel", "test/main.dart", "-o", tests).output();
         String output = Command.of(DartSdk.vm(), "--enable-asserts", tests)

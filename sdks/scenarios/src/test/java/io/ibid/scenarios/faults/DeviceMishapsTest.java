@@ -66,7 +66,7 @@ final class DeviceMishapsTest {
     }
 
     @Test
-    void evicted_work_survives_a_kill_and_arrives_with_its_photo() throws Exception {
+    void evicted_work_arrives_with_its_photo_after_a_kill() throws Exception {
         App till = start("till");
         till.logIn("ann");
         long written = till.insertPhoto("ann", "pie", photo);
@@ -168,7 +168,7 @@ final class DeviceMishapsTest {
     }
 
     @Test
-    void a_damaged_store_is_salvaged_and_each_order_arrives_or_is_listed_as_lost() throws Exception {
+    void after_a_salvage_each_order_arrives_or_is_listed_as_lost() throws Exception {
         App till = start("till");
         till.logIn("ann");
         insertOrders(till);

@@ -39,7 +39,7 @@ final class FlutterWidgetsTest {
     }
 
     @Test
-    void a_hot_restart_rolls_back_and_reopens_the_folder() throws Exception {
+    void a_hot_restart_keeps_only_committed_writes() throws Exception {
         Path kernel = app.compile(Path.of("test/hot_restart.dart"));
         assertThat(app.engine(kernel, "--run-forever").with("KERNEL", kernel).output())
                 .contains("shown: committed committed committed committed.");

@@ -63,7 +63,7 @@ final class GoPackageTest {
     }
 
     @Test
-    void the_guide_installs_runs_and_compiles() throws Exception {
+    void the_steps_of_the_guide_build_an_app_that_syncs() throws Exception {
         Files.writeString(
                 app.resolve("main.go"), server.withPort(GUIDE.blocks("go").getFirst()));
         StringBuilder snippets = new StringBuilder(SNIPPETS_HEAD);
@@ -109,7 +109,7 @@ final class GoPackageTest {
     }
 
     @Test
-    void a_program_for_the_former_path_builds_and_ships_as_before() throws Exception {
+    void a_program_with_the_former_import_path_still_runs() throws Exception {
         Files.writeString(app.resolve("main.go"), PRINT_VERSION.formatted("ibid/ditto"));
         assertThat(shell("""
                         tar -xzf ibid-go-*.tar.gz

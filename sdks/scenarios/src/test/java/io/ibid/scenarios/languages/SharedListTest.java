@@ -53,7 +53,7 @@ final class SharedListTest {
     }
 
     @Test
-    void all_apps_edit_the_same_tasks_offline_each_with_a_photo_and_agree() throws Exception {
+    void all_apps_converge_after_offline_edits_with_photos() throws Exception {
         server.execute(
                 "INSERT INTO tasks DOCUMENTS ({'_id': 'shared', 'title': 'Buy milk'}), ({'_id': 'old'})", Map.of());
         for (App app : apps.values()) {

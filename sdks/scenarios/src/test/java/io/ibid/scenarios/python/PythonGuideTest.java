@@ -57,7 +57,7 @@ final class PythonGuideTest {
     }
 
     @Test
-    void the_snippets_pass_mypy_and_run_in_their_order() throws Exception {
+    void the_snippets_form_a_valid_program_in_their_order() throws Exception {
         Path notes = Files.writeString(
                 folder.resolve("notes.py"), GUIDE.blocks("python").getFirst());
         String body = GUIDE.snippetsWithTest("python", 1).stream()

@@ -96,7 +96,7 @@ final class PythonTypesTest {
     }
 
     @Test
-    void the_types_pass_mypy_and_lose_nothing_in_the_sdk() throws Exception {
+    void a_typed_app_round_trips_its_values() throws Exception {
         sdk.python("-m", "mypy", "--strict", types, app).output();
         sdk.python("-W", "error", app).in(folder).output();
     }

@@ -115,7 +115,7 @@ final class HermesTest {
     }
 
     @Test
-    void the_screen_of_the_template_loads_and_has_right_types() throws Exception {
+    void the_screen_of_the_template_is_a_well_typed_component() throws Exception {
         assertThat(resultOf("templateScreen")).isEqualTo("'function'");
         assertThat(NpmPackage.command(Programs.requireNode(), "node_modules/.bin/tsc", "--project")
                         .arguments(sdk.project().resolve("app/template"))

@@ -82,7 +82,7 @@ final class RustTest extends ScenarioSuite {
 
     @Test
     @Tag("long")
-    void a_project_can_be_renamed_and_shipped_with_either_crate(@TempDir Path folder) throws Exception {
+    void a_project_finds_the_library_wherever_it_is_moved(@TempDir Path folder) throws Exception {
         Path project = folder.resolve("notes");
         Command.of(Programs.require("cargo"), "new", "--vcs=none", project).output();
         Files.writeString(project.resolve("src/main.rs"), """
@@ -150,7 +150,7 @@ final class RustTest extends ScenarioSuite {
     }
 
     @Test
-    void a_shipped_task_list_loads_the_library_beside_it_and_syncs_with_java(@TempDir Path folder) throws Exception {
+    void a_shipped_task_list_syncs_with_java(@TempDir Path folder) throws Exception {
         rust.driver();
         Path program = Files.copy(RustSdk.example("tasks"), folder.resolve("tasks-app"), COPY_ATTRIBUTES);
         Path library = Files.writeString(folder.resolve("libibid.so"), "damaged");
@@ -211,7 +211,7 @@ final class RustTest extends ScenarioSuite {
 
     @Test
     @Tag("long")
-    void two_apps_of_the_guide_sync_and_its_tabs_compile(@TempDir Path folder) throws Exception {
+    void the_steps_of_the_guide_build_two_apps_that_sync(@TempDir Path folder) throws Exception {
         GuidePage guide = GuidePage.of("rust");
         unpackedCrate(folder);
         Command.shell("set -e\n" + guide.installation(folder.resolve("out")))

@@ -58,7 +58,7 @@ final class SwiftPackageTest {
     }
 
     @Test
-    void the_guide_installs_runs_tests_and_ships() throws Exception {
+    void the_steps_of_the_guide_ship_an_app_that_syncs() throws Exception {
         List<String> blocks = GUIDE.blocks("swift");
         Path sources = Files.createDirectories(app.resolve("Sources/Notes"));
         Files.writeString(sources.resolve("main.swift"), server.withPort(blocks.get(0)));

@@ -65,7 +65,7 @@ final class ArchiveFormatTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"format-1-plain", "format-1-encrypted", "format-2-encrypted"})
-    void an_archive_is_restored_and_continued(String fixture) throws Exception {
+    void a_restored_archive_can_be_continued(String fixture) throws Exception {
         unzip(fixture, root.resolve("archive"));
         restore("second", RestorePoint.NEWEST);
         try (ArchivedServer server = serve("second")) {

@@ -90,7 +90,7 @@ final class ArchiveRequestsTest {
     }
 
     @Test
-    void a_restore_reads_each_segment_once_and_several_at_a_time() throws IOException {
+    void a_restore_fetches_each_segment_once_in_parallel() throws IOException {
         int segments = IS_LONG ? 10_000 : 100;
         try (ArchivedServer server =
                 new ArchivedServer(root.resolve("data"), settings().synchronous(Wait.LIMIT), null)) {

@@ -148,7 +148,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void a_full_heap_in_the_spool_fails_one_write_and_no_later_one() throws Exception {
+    void a_full_heap_in_the_spool_fails_only_one_write() throws Exception {
         AtomicBoolean isFull = new AtomicBoolean();
         InstantSource clock = () -> {
             boolean isSpooling = StackWalker.getInstance()
@@ -281,7 +281,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void an_outage_stalls_no_write_and_a_restart_continues_without_a_base() throws Exception {
+    void archiving_resumes_after_an_outage_without_a_new_base() throws Exception {
         try (ArchivedServer server = serve("data")) {
             server.flush();
             hang = new CountDownLatch(1);
@@ -312,7 +312,7 @@ final class ArchiveTest {
     }
 
     @Test
-    void every_kind_of_gap_gets_a_new_base_and_a_time_in_it_is_refused() throws Exception {
+    void every_kind_of_gap_gets_a_new_base() throws Exception {
         spoolBytes = 50_000;
         Instant inGap;
         try (ArchivedServer server = serve("data")) {
@@ -544,7 +544,7 @@ final class ArchiveTest {
     @ParameterizedTest
     @ValueSource(strings = {"segment", "base"})
     @Tag("long")
-    void a_running_server_reports_and_heals_the_loss_of_an_object(String kind) throws Exception {
+    void a_running_server_heals_the_loss_of_an_object(String kind) throws Exception {
         retention = Duration.ofSeconds(4);
         try (ArchivedServer server = serve("data")) {
             server.flush();

@@ -112,7 +112,7 @@ final class ArchiveVerificationTest {
     @ParameterizedTest
     @ValueSource(strings = {"emptied segment", "flipped base"})
     @Tag("long")
-    void damage_is_healed_and_reported_until_it_has_expired(String kind) throws Exception {
+    void healed_damage_is_reported_until_it_expires(String kind) throws Exception {
         Path segment = archiveThreeOrders();
         Path damaged = kind.contains("base") ? objects("bases/").getFirst() : segment;
         if (kind.contains("base")) {
@@ -148,7 +148,7 @@ final class ArchiveVerificationTest {
 
     @Test
     @Tag("long")
-    void the_check_notices_damage_to_any_one_object_and_the_loss_of_a_database() throws Exception {
+    void the_check_detects_any_damaged_or_lost_object() throws Exception {
         try (ArchivedServer server = serve()) {
             server.server.databases().create("north");
             server.flush();

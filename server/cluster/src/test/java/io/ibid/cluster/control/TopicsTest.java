@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class TopicsTest {
     @Test
-    void on_three_brokers_new_topics_are_safe_and_unsafe_ones_are_refused(@TempDir Path folder) throws Exception {
+    void topics_on_three_brokers_must_be_safely_replicated(@TempDir Path folder) throws Exception {
         try (LocalKafka brokers = LocalKafka.start(folder, 3);
                 Admin admin = Admin.create(KafkaSettings.of(brokers.bootstrap()).admin("test"));
                 Topics topics = new Topics(KafkaSettings.of(brokers.bootstrap()), ClusterKey.random())) {

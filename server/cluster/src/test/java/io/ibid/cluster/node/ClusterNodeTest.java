@@ -74,7 +74,7 @@ class ClusterNodeTest {
     }
 
     @Test
-    void databases_move_when_a_server_joins_or_leaves_and_keep_their_documents() {
+    void databases_follow_servers_that_join_or_leave() {
         Node a = cluster.start("a");
         a.create("shop");
         a.put("demo", "first");
@@ -110,7 +110,7 @@ class ClusterNodeTest {
 
     @Test
     @Tag("long")
-    void a_rotation_reaches_the_listener_of_every_server_and_survives_a_failover() throws IOException {
+    void a_key_rotation_holds_across_the_cluster() throws IOException {
         String authority = "/api/v5/auth/authority";
         Node a = cluster.start("a");
         Node b = cluster.start("b");
@@ -132,7 +132,7 @@ class ClusterNodeTest {
 
     @Test
     @Tag("long")
-    void an_encrypted_server_joins_and_each_replica_has_its_own_key() {
+    void a_joining_server_stores_its_replica_encrypted() {
         String secret = "planted-secret";
         NodeOptions first = encrypted("a");
         String photo;
@@ -256,7 +256,7 @@ class ClusterNodeTest {
 
     @Test
     @Tag("long")
-    void the_operator_key_is_generated_once_and_a_given_one_replaces_it_everywhere() {
+    void all_servers_share_one_operator_key() {
         Node a = cluster.start(cluster.options("a", "demo"), null);
         String generated = a.server.generatedApiKey();
         Node b = cluster.start(cluster.options("b", "demo"), null);
@@ -273,7 +273,7 @@ class ClusterNodeTest {
     }
 
     @Test
-    void a_replica_that_fails_says_why_and_its_server_forwards_to_another() {
+    void a_server_whose_replica_fails_forwards_to_another() {
         NodeOptions sound = cluster.options("b", "demo");
         NodeOptions.Upstream failing = new NodeOptions.Upstream(List.of(), database -> {
             throw new IbidException(ErrorCode.STORE_BACKEND, "the disk is full");

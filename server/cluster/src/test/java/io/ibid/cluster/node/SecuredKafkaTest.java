@@ -83,7 +83,7 @@ class SecuredKafkaTest {
     }
 
     @Test
-    void a_wrong_password_is_named_and_not_quoted() {
+    void a_wrong_password_is_reported_without_quoting_it() {
         assertThatThrownBy(() -> connect(settings("hunter2", "ca")))
                 .hasMessageStartingWith("cannot log in to Kafka at 127.0.0.1:" + port)
                 .hasMessageContaining("Invalid username or password")

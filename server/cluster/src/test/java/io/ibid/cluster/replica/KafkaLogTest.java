@@ -48,7 +48,7 @@ class KafkaLogTest {
     }
 
     @Test
-    void replicas_hand_over_through_a_topic_and_skip_what_another_key_has_sealed() throws Exception {
+    void replicas_hand_over_through_a_kafka_topic() throws Exception {
         try (TestReplica a = new TestReplica(data, "a", new KafkaLog(settings, key, topic));
                 TestReplica b = new TestReplica(data, "b", new KafkaLog(settings, key, topic));
                 KafkaLog stranger = new KafkaLog(settings, ClusterKey.random(), topic)) {

@@ -345,7 +345,7 @@ class ReplicaTest {
     }
 
     @Test
-    void a_replica_that_is_ahead_of_its_log_stops_and_keeps_its_store() {
+    void a_replica_ahead_of_its_log_stops_with_its_store_intact() {
         StoreHash before;
         try (TestReplica a = open("a")) {
             insert(a.lead(), "only here");

@@ -144,7 +144,7 @@ final class DatabasesTest {
     }
 
     @Test
-    void databases_share_no_keys_settings_or_attachments_and_survive_a_restart() {
+    void databases_share_no_keys_settings_or_attachments() {
         assertThat(create("shop")).isEqualTo("201 {\"id\":\"shop\"}");
         String shopKey = adminKey("/shop");
         String demoKey = adminKey("");
@@ -254,7 +254,7 @@ final class DatabasesTest {
     }
 
     @Test
-    void a_database_that_cannot_be_opened_is_unavailable_and_harms_no_other() throws IOException {
+    void a_database_that_cannot_be_opened_harms_no_other() throws IOException {
         create("lost");
         stop();
         Files.move(data.resolve("lost"), data.resolve("moved"));

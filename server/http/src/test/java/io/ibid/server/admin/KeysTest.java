@@ -65,7 +65,7 @@ final class KeysTest {
     }
 
     @Test
-    void each_role_may_do_what_it_says_and_no_more() {
+    void each_role_may_do_only_what_it_says() {
         String read = create("'name': 'reader', 'role': 'read'");
         String write = create("'name': 'writer', 'role': 'write'");
         String admin = create("'name': 'admin', 'role': 'admin'");
@@ -187,7 +187,7 @@ final class KeysTest {
             {'name': 'a', 'role': 'read', 'expires': 30}            | the expiry 30 is not valid
             {'name': 'a', 'role': 'read', 'permissions': {'read': {'queriesByCollection': {'c': ['shop == 1']}}}} | shop
             """)
-    void a_bad_request_is_400_and_names_the_cause(String body, String cause) {
+    void a_bad_request_is_400_with_its_cause(String body, String cause) {
         assertThat(outcome(server.call("POST", "/api/v5/keys", body)))
                 .startsWith("400")
                 .contains(cause);
@@ -234,7 +234,7 @@ final class KeysTest {
     }
 
     @Test
-    void a_key_can_stand_for_its_name_and_is_never_quoted() {
+    void revoking_a_key_by_its_secret_never_quotes_it() {
         String key = create("'name': 'leaked', 'role': 'read'");
         assertThat(outcome(server.call("DELETE", "/api/v5/keys/" + key, null)))
                 .startsWith("200")

@@ -70,7 +70,7 @@ final class FairShareTest {
     }
 
     @Test
-    void waiting_credentials_take_turns_and_a_withdrawn_claim_gets_nothing() {
+    void waiting_credentials_take_turns() {
         Lease running = takeAll(key("a", "busy"), 1).getFirst();
         List<String> order = new ArrayList<>();
         for (String name : List.of("busy", "busy", "busy", "gone", "quiet")) {

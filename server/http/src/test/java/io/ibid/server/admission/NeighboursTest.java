@@ -86,7 +86,7 @@ public final class NeighboursTest {
     }
 
     @Test
-    void slow_joins_wait_for_each_other_only_and_end_with_their_key() {
+    void slow_joins_delay_only_each_other() {
         Tenant tenant = Tenant.create(server, "joins").withOrders();
         String north = tenant.shopKey("north");
         List<CompletableFuture<HttpResponse<String>>> joins = Stream.generate(

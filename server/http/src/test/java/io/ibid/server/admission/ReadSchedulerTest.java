@@ -24,7 +24,7 @@ final class ReadSchedulerTest {
     }
 
     @Test
-    void a_long_read_waits_for_a_processor_and_takes_that_of_a_blocked_one() {
+    void a_long_read_takes_the_processor_of_a_blocked_one() {
         ReadScheduler processors = new ReadScheduler(1);
         try (Tuning.Scope scope = slices(0);
                 Permit blocked = processors.beginRead(A);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 public class TokenBucketsTest {
     @Test
-    public void buckets_refill_and_the_quietest_client_is_forgotten() {
+    public void buckets_limit_the_rate_of_recent_clients() {
         try (Tuning.Scope scope = Tuning.production()
                 .with(ListenerThreshold.RATE_LIMIT_CLIENTS, 2)
                 .install()) {

@@ -131,7 +131,7 @@ public class AttachmentUploadTest {
     }
 
     @Test
-    void a_bad_form_is_refused_and_stores_nothing() throws Exception {
+    void a_bad_form_stores_nothing() throws Exception {
         String file = part("file", BYTES, "never stored");
         assertRefused(upload(server, FORM, file), 400, "truncated");
         assertRefused(upload(server, FORM, file + "--b0undary\r\nContent-Dis"), 400, "truncated");

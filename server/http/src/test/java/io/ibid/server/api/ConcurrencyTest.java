@@ -39,7 +39,7 @@ final class ConcurrencyTest {
     }
 
     @Test
-    void more_requests_than_threads_and_queue_take_are_429_with_retry_after() throws Exception {
+    void a_request_beyond_the_queue_is_429_with_retry_after() throws Exception {
         try (TestServer server = new TestServer(directory, TestServer.limits(Wait.LIMIT, 1, 1))) {
             CompletableFuture<HttpResponse<String>> running =
                     server.client.sendAsync(server.post("HOLD").build(), BodyHandlers.ofString());
@@ -70,7 +70,7 @@ final class ConcurrencyTest {
 
     @Test
     @Tag("slow")
-    void a_statement_that_gets_no_thread_in_time_is_408_and_never_runs() throws Exception {
+    void a_statement_that_times_out_in_the_queue_never_runs() throws Exception {
         try (TestServer server = new TestServer(directory, TestServer.limits(Wait.LIMIT, 1, 8))) {
             CompletableFuture<HttpResponse<String>> running =
                     server.client.sendAsync(server.post("HOLD").build(), BodyHandlers.ofString());

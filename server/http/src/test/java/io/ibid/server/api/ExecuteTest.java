@@ -75,7 +75,7 @@ final class ExecuteTest {
     }
 
     @Test
-    void at_most_ten_warnings_are_listed_and_all_are_counted() throws Exception {
+    void warnings_beyond_ten_are_only_counted() throws Exception {
         Value.Struct envelope = TestServer.envelope(server.execute("WARN 12"));
         Value.Array warnings = (Value.Array) envelope.get("warnings");
         assertThat(warnings.elements()).hasSize(10);
@@ -148,7 +148,7 @@ final class ExecuteTest {
     }
 
     @Test
-    void an_unexpected_failure_is_500_and_keeps_its_details_to_itself() throws Exception {
+    void an_unexpected_failure_is_500_without_details() throws Exception {
         HttpResponse<String> response = server.execute("CRASH");
         assertThat(response.statusCode()).isEqualTo(500);
         assertThat(TestServer.error(response, "code")).isEqualTo("internal");
@@ -194,7 +194,7 @@ final class ExecuteTest {
     }
 
     @Test
-    void cbor_is_taken_and_given_where_it_is_asked_for() throws Exception {
+    void a_request_can_use_cbor_in_both_directions() throws Exception {
         byte[] body = Cbor.encode(Value.Struct.builder()
                 .put("statement", Value.of("ROWS 300 2"))
                 .put(

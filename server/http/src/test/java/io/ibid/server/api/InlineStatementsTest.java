@@ -78,7 +78,7 @@ public final class InlineStatementsTest {
     }
 
     @Test
-    void placements_are_learned_and_bounded() {
+    void the_cache_of_learned_placements_is_bounded() {
         placementsAreLearnedAndBounded(Tuning.production());
     }
 
@@ -161,7 +161,7 @@ public final class InlineStatementsTest {
 
     @Test
     @Tag("slow")
-    void a_shutdown_cancels_an_inline_statement_and_waits_for_it() throws Exception {
+    void a_shutdown_cancels_an_inline_statement() throws Exception {
         try (TestServer server = server(Tuning.production().with(HTTP_SHUTDOWN_DRAIN_MS, 10))) {
             learnShortRead(server);
             try (Socket client = beginLongRead(server)) {
@@ -193,7 +193,7 @@ public final class InlineStatementsTest {
     }
 
     @Test
-    void a_delegate_runs_a_write_and_the_caller_runs_one_that_the_delegate_rejects() {
+    void the_caller_runs_a_write_only_if_the_delegate_rejects_it() {
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(directory, "demo"))) {
             Executor accepting = work -> new Thread(work, "delegate").start();
             Executor rejecting = work -> {

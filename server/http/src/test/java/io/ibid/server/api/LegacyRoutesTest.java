@@ -72,7 +72,7 @@ class LegacyRoutesTest {
     }
 
     @Test
-    void find_filters_sorts_pages_and_describes() {
+    void legacy_reads_follow_their_query_options() {
         server.execute(
                 "INSERT INTO people DOCUMENTS ({'_id':1,'age':30}), ({'_id':2,'age':20}), ({'_id':{'k':3},'age':40})");
         String adults = "{'collection':'people','query':'age >= $args.least','args':{'least':25}";
@@ -96,7 +96,7 @@ class LegacyRoutesTest {
     }
 
     @Test
-    void find_is_bounded_and_answers_in_cbor() throws Exception {
+    void the_result_of_find_is_bounded() throws Exception {
         String documents = IntStream.range(0, 1_001)
                 .mapToObj(i -> "{\"_id\":" + i + "}")
                 .collect(Collectors.joining(",", "{\"all\":[", "]}"));

@@ -27,7 +27,7 @@ public class ObserveTest {
     Path directory;
 
     @Test
-    void a_stream_sends_the_result_and_each_change_until_the_server_stops() throws Exception {
+    void a_stream_sends_each_new_result_until_the_server_stops() throws Exception {
         try (RealServer server = new RealServer(directory);
                 Events events = new Events(server, KEY, "SELECT color FROM cars WHERE clock() IS NOT MISSING")) {
             assertThat(events.response.headers().firstValue("Content-Type")).contains("text/event-stream");

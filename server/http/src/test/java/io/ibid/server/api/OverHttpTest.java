@@ -30,7 +30,7 @@ final class OverHttpTest {
     }
 
     @Test
-    void what_is_inserted_is_read_back_and_transactions_count_up() throws Exception {
+    void an_insert_is_read_back_at_its_transaction_id() throws Exception {
         HttpResponse<String> inserted = server.execute(
                 "v5",
                 "INSERT INTO cars DOCUMENTS (:car)",
@@ -120,7 +120,7 @@ final class OverHttpTest {
     }
 
     @Test
-    void version_4_takes_objects_whole_and_version_5_merges_them() throws Exception {
+    void version_5_merges_objects_that_version_4_replaces() throws Exception {
         for (String version : new String[] {"v4", "v5"}) {
             String insert = "INSERT INTO " + version + " DOCUMENTS (:d) ON ID CONFLICT DO UPDATE";
             server.execute(version, insert, "{\"d\":{\"_id\":\"x\",\"o\":{\"a\":1}}}");
@@ -133,7 +133,7 @@ final class OverHttpTest {
     }
 
     @Test
-    void a_document_that_is_too_large_is_refused_and_the_rest_lives_on() throws Exception {
+    void a_document_that_is_too_large_is_refused() throws Exception {
         String large = "{\"d\":{\"_id\":\"x\",\"t\":\"" + "x".repeat(6 * 1024 * 1024) + "\"}}";
         HttpResponse<String> response = server.execute("v5", "INSERT INTO cars DOCUMENTS (:d)", large);
         assertThat(response.statusCode()).isEqualTo(400);

@@ -110,7 +110,7 @@ final class RemoteExecuteTest {
     }
 
     @Test
-    void all_that_fit_are_asked_and_each_fails_for_itself() throws Exception {
+    void each_matching_peer_responds_for_itself() throws Exception {
         run(second, "ALTER SYSTEM SET enable_remote_query = false");
         List<Value.Struct> result =
                 result(ask("SYNC CONTEXT (PEERS WHERE isDittoServer = false) SELECT _id FROM notes", "{}"));

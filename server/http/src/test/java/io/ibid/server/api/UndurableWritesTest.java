@@ -79,7 +79,7 @@ class UndurableWritesTest {
     }
 
     @Test
-    void a_real_database_reports_a_mutation_and_no_read() {
+    void a_real_database_reports_only_mutations() {
         AtomicInteger reports = new AtomicInteger();
         ResourceShare share = new ResourceShare() {
             @Override

@@ -115,7 +115,7 @@ class AuditLogTest {
     }
 
     @Test
-    void the_shared_files_of_0_2_0_are_read_in_pages_and_hide_what_precedes_a_drop() throws IOException {
+    void the_shared_audit_files_of_0_2_0_stay_readable() throws IOException {
         Path logs = Files.createDirectories(folder.resolve("demo/ditto_logs"));
         Files.writeString(
                 logs.resolve("audit.1.jsonl"),

@@ -36,7 +36,7 @@ final class ApiKeyTest {
     }
 
     @Test
-    void a_generated_key_is_shown_once_and_works_after_every_restart() {
+    void a_generated_key_is_read_back_without_its_text() {
         ApiKeyFile.Kept first = new ApiKeyFile(directory, DataCipher.NONE).readOrGenerate(new SecureRandom());
         assertThat(first.text()).matches("[A-Za-z0-9]{8}ibidapikey[A-Za-z0-9]{32}");
         new ApiKeyFile(directory, DataCipher.NONE).save(first.key());

@@ -107,7 +107,7 @@ final class ChecklistsTest {
     }
 
     @Test
-    void a_removal_wins_over_a_photo_and_the_next_write_releases_it() throws IOException {
+    void a_removed_item_releases_its_concurrently_added_photo() throws IOException {
         ann.app.sync.stop();
         String removed = ann.setItems("array_update(items, 'a', {'text': 'leak', 'photo': :photo})", "leak");
         ann.setItems(APPEND_PUMP, "blurred");

@@ -154,7 +154,7 @@ final class DatabaseProvidersTest {
     }
 
     @Test
-    void an_issuer_serves_its_database_and_keeps_its_keys_through_other_changes() throws Exception {
+    void an_issuer_keeps_serving_only_its_own_database() throws Exception {
         try (FakeIssuer issuer = new FakeIssuer()) {
             set(
                     "shop",
@@ -192,7 +192,7 @@ final class DatabaseProvidersTest {
     }
 
     @Test
-    void a_mistake_is_named_without_quoting_a_secret_and_changes_nothing() {
+    void an_invalid_provider_is_refused_without_quoting_secrets() {
         String oidc = "{'type':'oidc','name':'a','issuer':'https://sso.invalid',";
         List.of(
                         List.of("{'type':'ldap'}", "webhook, oidc or development"),

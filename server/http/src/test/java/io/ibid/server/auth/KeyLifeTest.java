@@ -71,7 +71,7 @@ final class KeyLifeTest {
     }
 
     @Test
-    void a_revocation_ends_all_descendants_and_no_other_key() {
+    void a_revocation_ends_exactly_the_descendants_of_its_key() {
         Principal root = create("root", null, Principal.OPERATOR);
         Principal child = create("child", null, root);
         create("grandchild", null, create("leaked", null, child));
@@ -121,7 +121,7 @@ final class KeyLifeTest {
     }
 
     @Test
-    void a_use_shows_at_once_costs_no_write_and_survives_a_stop() {
+    void the_last_use_is_tracked_without_the_write_lock() {
         String secret = keys.create(new KeyRequest("a", Role.READ, null, null), Principal.OPERATOR)
                 .secret();
         assertThat(keys.list().getFirst().lastUsedAt()).isNull();

@@ -102,7 +102,7 @@ final class KeyRotationTest {
     }
 
     @Test
-    void a_token_works_until_its_key_is_retired_and_each_step_survives_a_restart() throws Exception {
+    void a_token_works_until_its_key_is_retired() throws Exception {
         TestDevice device = new TestDevice();
         String first = field(server.call("GET", AUTHORITY, null), "fingerprint");
         assertThat(server.call("POST", AUTHORITY + "/retire", null).statusCode())
@@ -129,7 +129,7 @@ final class KeyRotationTest {
     }
 
     @Test
-    void an_admin_sees_the_state_and_cannot_change_it() {
+    void an_admin_may_only_read_the_rotation_state() {
         String admin = field(server.call("POST", "/api/v5/keys", "{'name':'a','role':'admin'}"), "key");
         assertThat(server.send("GET", AUTHORITY, admin, null).body())
                 .contains("stable")
@@ -230,7 +230,7 @@ final class KeyRotationTest {
     }
 
     @Test
-    void a_device_that_missed_two_rotations_logs_in_again_and_delivers_its_writes() throws IOException {
+    void a_device_that_missed_two_rotations_delivers_its_writes() throws IOException {
         Ditto till = loggedIn("till");
         order(till, "one");
         List.of("rotate", "retire", "rotate", "retire").forEach(this::step);

@@ -77,7 +77,7 @@ final class LoginRevocationsTest {
     }
 
     @Test
-    void the_response_has_few_by_default_and_none_for_a_device_that_has_them() throws Exception {
+    void the_response_has_only_the_revocations_asked_for() throws Exception {
         try (RealServer server = server("server")) {
             revoke(server, "bob", "x".repeat(7_000));
             revoke(server, "eve", "x".repeat(7_000));

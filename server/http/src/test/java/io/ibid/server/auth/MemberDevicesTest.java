@@ -257,7 +257,7 @@ final class MemberDevicesTest {
     }
 
     @Test
-    void the_report_names_a_husk_and_a_new_insert_restores_its_access() {
+    void a_membership_husk_grants_nothing_until_a_new_insert() {
         device.sync.registerSubscription("SELECT * FROM members");
         rows(server, share("a", "ben"));
         Wait.until(() -> rows(device, "SELECT * FROM members").size() == 2);
@@ -354,7 +354,7 @@ final class MemberDevicesTest {
 
     @Test
     @Tag("long")
-    void shares_begin_and_end_at_their_times_without_a_commit() throws Exception {
+    void shares_follow_their_times_without_a_commit() throws Exception {
         webhook.useTimes();
         logIn("ann");
         try (Events events = new Events(server, new TestDevice().jwt(server, "shops", "ann"), "SELECT _id FROM jobs")) {
@@ -425,7 +425,7 @@ final class MemberDevicesTest {
     }
 
     @Test
-    void a_set_that_fails_evicts_nothing_and_ends_no_login() throws Exception {
+    void a_failing_set_leaves_the_device_as_it_was() throws Exception {
         device.close();
         Path kept = savedLogins();
         Files.writeString(
@@ -452,7 +452,7 @@ final class MemberDevicesTest {
     }
 
     @Test
-    void the_peer_port_rejects_the_certificate_and_sync_continues_at_the_url() {
+    void sync_continues_at_the_url_after_a_peer_port_rejection() {
         String peerPort = server.database.sync().listening().getFirst();
         try (LogLines log = new LogLines(DIALER)) {
             device.updateTransportConfig(config -> config.connect().addTcpServers(peerPort));

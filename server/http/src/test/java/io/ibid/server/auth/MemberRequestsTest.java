@@ -179,7 +179,7 @@ final class MemberRequestsTest {
     }
 
     @Test
-    void an_upload_outlasts_a_change_of_the_sets_and_only_members_download_it() throws Exception {
+    void access_to_an_upload_follows_changing_memberships() throws Exception {
         HttpRequest upload = HttpRequest.newBuilder(server.uri("/api/v5/attachments/upload"))
                 .header("Authorization", ann)
                 .POST(HttpRequest.BodyPublishers.ofString("photo"))

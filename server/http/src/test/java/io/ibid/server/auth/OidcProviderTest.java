@@ -113,7 +113,7 @@ final class OidcProviderTest {
     }
 
     @Test
-    void keys_are_cached_and_follow_a_rotation() throws Exception {
+    void the_key_cache_follows_a_rotation() throws Exception {
         String old = issuer.token();
         provider.authenticate("demo", old);
         provider.authenticate("demo", old);

@@ -146,7 +146,7 @@ final class ProjectsGuideTest {
     }
 
     @Test
-    void a_deleted_account_loses_everything_and_only_its_shared_project_stays() {
+    void a_deleted_account_leaves_only_its_shared_project() {
         createWithBob();
         create("Diary");
         ann.deliver(INVITE, about("ann"));

@@ -93,7 +93,7 @@ final class ReadOnlyGatewayTest {
     }
 
     @Test
-    void the_menu_reaches_the_last_app_and_the_gateway_cannot_change_it() throws IOException {
+    void a_gateway_relays_the_menu_that_it_cannot_change() throws IOException {
         openShop("orders");
         changeAtServer(
                 "INSERT INTO menu DOCUMENTS ({'_id': 'pie', 'price': 4}), ({'_id': 'tea', 'price': 2})", kitchen);

@@ -85,7 +85,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void a_forbidden_write_can_warn_with_its_id_and_be_made() {
+    void a_forbidden_write_only_logs_its_id_in_warn_mode() {
         run(WARN);
         run("UPDATE jobs SET price = 1");
         Wait.until(() ->
@@ -195,7 +195,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void a_refused_insert_shows_the_start_value_of_its_counter_and_can_be_deleted() {
+    void a_refused_insert_lists_the_full_value_of_its_counter() {
         run(WARN);
         run("ALTER SYSTEM SET schema = 'COLLECTION jobs (stock COUNTER)'");
         run("INSERT INTO jobs DOCUMENTS ({'_id': 3, 'stock': 100})");
@@ -206,7 +206,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void every_forbidden_mutation_fails_whole_and_local_ones_are_exempt() {
+    void a_forbidden_mutation_of_synced_data_fails_whole() {
         String before = run("SELECT * FROM jobs");
         List.of(
                         "UPDATE jobs SET price = 1",
@@ -229,7 +229,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void the_last_login_decides_after_its_expiry_and_a_restart_until_a_logout() {
+    void the_last_login_decides_until_a_logout() {
         app.sync.stop();
         logIn("ann", "true", "_id == 1", 2);
         Wait.until(() -> !app.getAuth().getStatus().isAuthenticated());
@@ -558,7 +558,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void strict_mode_shows_and_gives_up_work_whose_id_is_an_object() {
+    void strict_mode_can_give_up_work_whose_id_is_an_object() {
         run(WARN);
         run("ALTER SYSTEM SET dql_strict_mode = true");
         run("INSERT INTO prices DOCUMENTS ({'_id': {'job': 1}, 'eur': 5})");

@@ -66,7 +66,7 @@ final class RevokedLoginsTest {
     }
 
     @Test
-    void a_named_device_is_barred_for_good_and_the_other_devices_of_its_user_go_on() throws Exception {
+    void revoking_a_device_bars_only_that_device() throws Exception {
         String ofLost = lost.jwt(server, "shops", "t");
         String ofKept = kept.jwt(server, "shops", "t");
 

@@ -130,7 +130,7 @@ final class SdkLoginTest {
     }
 
     @Test
-    void devices_sync_with_the_server_and_then_without_it() throws Exception {
+    void logged_in_devices_sync_without_the_server() throws Exception {
         server.database
                 .execute(
                         "INSERT INTO orders DOCUMENTS ({'_id': {'shop': 'south'}}), ({'_id': {'shop': 'north'}})",

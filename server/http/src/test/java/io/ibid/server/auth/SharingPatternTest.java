@@ -70,7 +70,7 @@ final class SharingPatternTest {
     }
 
     @Test
-    void the_offline_edit_of_a_removed_member_arrives_and_he_can_be_added_again() {
+    void the_offline_edit_of_a_removed_member_arrives() {
         editOfflineUnder(SHARE);
         ann.deliver(END_SHARE);
 

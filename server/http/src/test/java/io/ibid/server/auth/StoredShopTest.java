@@ -68,7 +68,7 @@ final class StoredShopTest {
     }
 
     @Test
-    void the_till_is_logged_in_and_lists_its_unfinished_work() throws IOException {
+    void the_stored_till_reopens_with_its_unfinished_work() throws IOException {
         assertFoldersPassTheCheck();
         try (Ditto till = ShopFixture.till(folder, recordedUrl())) {
             assertThat(till.getAuth().getStatus().getUserId()).isEqualTo("ann");
@@ -80,7 +80,7 @@ final class StoredShopTest {
     }
 
     @Test
-    void the_stored_login_delivers_the_orders_and_a_wider_one_the_refused_changes() throws IOException {
+    void stored_work_is_delivered_once_a_login_permits_it() throws IOException {
         try (FakeProvider provider = ShopFixture.provider("orders", "menu");
                 RealServer server = ShopFixture.server(folder, provider);
                 Ditto till = tillOf(server)) {

@@ -81,7 +81,7 @@ final class StuckWorkTest {
     }
 
     @Test
-    void a_dismissal_stores_nothing_and_is_audited() {
+    void a_dismissal_discards_the_refused_change() {
         logIn("ann", "false");
         tablet.sync.start();
         String id = awaitRefused();

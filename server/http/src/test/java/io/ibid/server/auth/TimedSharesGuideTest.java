@@ -48,7 +48,7 @@ final class TimedSharesGuideTest {
 
     @Test
     @Tag("long")
-    void one_shift_ends_and_the_next_begins_without_a_write_or_a_login() {
+    void shifts_change_over_without_a_write_or_a_login() {
         addShift("present", 0, System.currentTimeMillis() + HOUR_MS);
         bob.await(JOBS, "present");
 

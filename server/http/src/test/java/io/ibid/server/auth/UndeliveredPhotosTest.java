@@ -65,7 +65,7 @@ class UndeliveredPhotosTest {
     }
 
     @Test
-    void an_evict_keeps_the_photos_and_the_wait_for_the_server_includes_them() throws IOException {
+    void the_photos_of_evicted_orders_reach_the_server() throws IOException {
         try (FakeProvider provider = new FakeProvider();
                 RealServer server = ShopFixture.server(folder, provider)) {
             permit(provider, "ann", "1", "1");

@@ -33,7 +33,7 @@ final class WebhookProviderTest {
     }
 
     @Test
-    void the_request_is_signed_and_names_the_database_in_both_spellings() throws Exception {
+    void a_login_is_decided_by_a_signed_request() throws Exception {
         service.script = request -> FakeProvider.accept("ann", "north");
         Identity ann = webhook.authenticate("demo", "t\"é");
 
@@ -51,7 +51,7 @@ final class WebhookProviderTest {
     }
 
     @Test
-    void a_secret_is_base64_or_else_text_and_each_one_signs() {
+    void each_secret_signs_as_base64_or_else_as_text() {
         // printf '1700000000.{}' | openssl dgst -sha256 -hmac KEY
         assertThat(new WebhookSigner(List.of("c2Vj\ncmV0\n", "not base64"))
                         .sign(Instant.ofEpochSecond(1_700_000_000), "{}"))
@@ -85,7 +85,7 @@ final class WebhookProviderTest {
     }
 
     @Test
-    void nonsense_is_named_without_secrets_and_the_next_login_works() throws Exception {
+    void a_bad_response_is_reported_without_secrets() throws Exception {
         String yes = "{'authenticated':true," + VALID;
         Map.of(
                         "<html>the-token",

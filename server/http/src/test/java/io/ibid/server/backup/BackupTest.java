@@ -267,7 +267,7 @@ class BackupTest {
     }
 
     @Test
-    void a_damaged_attachment_fails_the_backup_and_the_output_says_so() throws IOException {
+    void a_damaged_attachment_marks_the_backup_incomplete() throws IOException {
         try (OpenDatabase database = open("old", "shop")) {
             AttachmentId id = attach(database, 300_000);
             Files.write(database.directory().resolve("ditto_attachments/" + id), new byte[300_000]);

@@ -153,7 +153,7 @@ class FeedsTest {
     }
 
     @Test
-    void a_feed_follows_a_changed_schema_and_requires_a_requery() throws InterruptedException {
+    void a_feed_requires_a_requery_after_a_schema_change() throws InterruptedException {
         execute("ALTER SYSTEM SET schema = 'COLLECTION cars (n INTEGER)'");
         create("f", "", "");
         insert(0, 1);
@@ -209,7 +209,7 @@ class FeedsTest {
     }
 
     @Test
-    void a_feed_whose_condition_a_schema_invalidates_reports_that_and_continues() throws InterruptedException {
+    void a_feed_continues_if_a_schema_invalidates_its_condition() throws InterruptedException {
         create("f", "'condition':'n = 0',", "");
         execute("ALTER SYSTEM SET schema = 'COLLECTION cars (m INTEGER)'");
         execute(DeclaredSchema.UNDECLARED + "INSERT INTO cars DOCUMENTS ({'_id':1,'n':0})");
@@ -289,7 +289,7 @@ class FeedsTest {
     }
 
     @Test
-    void a_statement_is_proven_and_a_backfill_names_nobody() throws InterruptedException {
+    void authorship_is_given_for_statements_not_for_backfills() throws InterruptedException {
         insert(0, 1);
         create("f", "'backfill':true,", "");
         awaitIdle("f");
@@ -560,7 +560,7 @@ class FeedsTest {
     }
 
     @Test
-    void each_database_has_its_own_feeds_and_takes_them_along_when_dropped() throws Exception {
+    void a_feed_belongs_to_one_database() throws Exception {
         server.call("POST", "/api/v5/databases", "{'id':'shop'}");
         server.call("POST", "/shop/api/v5/feeds", "{'name':'f','sink':{'type':'webhook','url':'" + url("f") + "'}}");
         insert(0, 1);
@@ -579,7 +579,7 @@ class FeedsTest {
     }
 
     @Test
-    void a_bad_request_names_its_fault_and_creates_nothing() {
+    void a_bad_request_is_refused_with_its_cause() {
         String sink = "'sink':{'type':'webhook','url':'" + url("hidden") + "'";
         Map.ofEntries(
                         Map.entry("'name':'a b'," + sink + "}", "the name must have"),

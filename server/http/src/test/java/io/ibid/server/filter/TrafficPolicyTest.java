@@ -160,7 +160,7 @@ public class TrafficPolicyTest {
     }
 
     @Test
-    void a_rejected_websocket_gets_its_reason_and_its_origin_is_logged_once(@TempDir Path folder) throws Exception {
+    void a_rejected_websocket_gets_its_reason(@TempDir Path folder) throws Exception {
         TrafficPolicy policy = new TrafficPolicy(List.of(APP), List.of(), null, null);
         try (RealServer server = new RealServer(folder, options -> options.traffic(policy));
                 LogLines log = new LogLines(Cors.class.getName())) {

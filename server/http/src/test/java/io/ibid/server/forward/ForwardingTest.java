@@ -188,7 +188,7 @@ class ForwardingTest {
     }
 
     @Test
-    void events_arrive_one_by_one_and_a_client_that_leaves_ends_the_stream() throws Exception {
+    void a_forwarded_stream_runs_until_its_client_leaves() throws Exception {
         HttpRequest observe = front.request("/api/v5/store/observe", KEY)
                 .POST(BodyPublishers.ofString(RealServer.body("SELECT * FROM live", "{}")))
                 .build();
@@ -306,7 +306,7 @@ class ForwardingTest {
     }
 
     @Test
-    void any_server_creates_lists_backs_up_and_drops_databases() {
+    void any_server_manages_databases() {
         assertThat(leader.call("POST", "/api/v5/databases", "{'id':'Shop'}").statusCode())
                 .isEqualTo(201);
         assertThat(front.call("POST", "/api/v5/databases", "{'id':'shop'}").statusCode())
@@ -336,8 +336,7 @@ class ForwardingTest {
     }
 
     @Test
-    void the_first_server_generates_the_operator_key_and_a_given_one_replaces_it(@TempDir Path data)
-            throws IOException {
+    void all_servers_share_one_operator_key(@TempDir Path data) throws IOException {
         try (FakeCluster other = new FakeCluster(data)) {
             Node first = other.start(options -> options.operatorKey(null));
             Node second = other.start(options -> options.operatorKey(null));

@@ -217,7 +217,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void a_write_whose_response_is_lost_has_an_unknown_outcome_and_is_not_repeated() throws InterruptedException {
+    void a_write_whose_response_is_lost_is_not_repeated() throws InterruptedException {
         openConnection();
         leader.link.holdsResponses = true;
         CompletableFuture<HttpResponse<String>> write = front.begin(INSERT);
@@ -424,7 +424,7 @@ class LeaderChangeTest {
     }
 
     @Test
-    void a_live_query_is_told_of_the_change_and_not_that_its_key_is_invalid() throws Exception {
+    void a_leader_change_ends_a_live_query_with_store_closed() throws Exception {
         String key = field(front.call("POST", "/api/v5/keys", "{'name':'reader','role':'read'}"), "key");
         HttpRequest observe = front.request("/api/v5/store/observe", key)
                 .POST(BodyPublishers.ofString(RealServer.body(SELECT, "{}")))

@@ -131,7 +131,7 @@ public class GzipTest {
     }
 
     @Test
-    void a_few_empty_members_are_skipped_and_a_long_run_is_refused() throws Exception {
+    void a_body_may_have_only_a_few_empty_members() throws Exception {
         assertThat(postCompressed(gzip("", "", echo(1), ""))).startsWith("200");
         byte[] empty = gzip("");
         ByteArrayOutputStream body = new ByteArrayOutputStream();
@@ -160,7 +160,7 @@ public class GzipTest {
     }
 
     @Test
-    void the_body_of_a_request_without_a_key_is_skipped_and_not_inflated() throws Exception {
+    void the_body_of_a_request_without_a_key_is_not_inflated() throws Exception {
         try (RawConnection connection = new RawConnection(server.http.port())) {
             connection.send(
                     "POST /execute HTTP/1.1\r\nHost: a\r\nContent-Encoding: gzip\r\nContent-Length: 7\r\n\r\nno gzip");

@@ -20,7 +20,7 @@ class RenewedHttpClientTest {
     }
 
     @Test
-    void a_client_that_keeps_failing_is_replaced_and_shut_down() throws InterruptedException {
+    void a_client_that_keeps_failing_is_replaced() throws InterruptedException {
         HttpClient failing = http.current();
         Wait.until(() -> {
             http.onNoResponse(failing);

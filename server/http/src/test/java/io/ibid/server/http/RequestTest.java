@@ -58,7 +58,7 @@ final class RequestTest {
     }
 
     @Test
-    void a_missing_key_is_401_and_says_how_to_send_one() throws Exception {
+    void a_missing_key_is_401_with_a_remedy() throws Exception {
         HttpResponse<String> response = server.send(bare(PATH).POST(BodyPublishers.ofString(BODY)));
         assertThat(response.statusCode()).isEqualTo(401);
         assertThat(response.headers().firstValue("WWW-Authenticate")).contains("Bearer");
@@ -96,7 +96,7 @@ final class RequestTest {
         "/demo, nothing is served at /demo",
         "/health/, nothing is served at /health/"
     })
-    void an_unknown_path_is_404_and_named(String path, String reason) throws Exception {
+    void an_unknown_path_is_404_with_a_reason(String path, String reason) throws Exception {
         HttpResponse<String> response = server.send(server.request(path).POST(BodyPublishers.ofString(BODY)));
         assertThat(response.statusCode()).isEqualTo(404);
         assertThat(TestServer.error(response, "description")).startsWith(reason);
@@ -139,7 +139,7 @@ final class RequestTest {
                 "{\"statement\":1}         | needs \"statement\"",
                 "{\"statement\":\"a\",\"args\":[1]} | \"args\" must be an object"
             })
-    void a_malformed_body_is_400_and_says_why(String body, String reason) throws Exception {
+    void a_malformed_body_is_400_with_a_reason(String body, String reason) throws Exception {
         HttpResponse<String> response = server.send(server.request(PATH).POST(BodyPublishers.ofString(body)));
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(TestServer.error(response, "description")).contains(reason);
@@ -209,7 +209,7 @@ final class RequestTest {
                         + TestServer.KEY + "\r\n\r\nzzz\r\n"
             })
     @Tag("slow")
-    void what_is_no_http_is_400_and_harms_nobody(String request) throws Exception {
+    void a_request_that_is_not_http_is_400(String request) throws Exception {
         assertThat(raw(request)).startsWith("HTTP/1.1 400 ").contains("\"code\":\"http/bad-request\"");
         assertThat(server.execute("ROWS 0 0").statusCode()).isEqualTo(200);
     }
@@ -239,7 +239,7 @@ final class RequestTest {
                 "Transfer-Encoding: identity",
                 "Transfer-Encoding: chunked\r\nTransfer-Encoding: chunked"
             })
-    void a_request_whose_end_is_in_doubt_is_400_and_the_last_of_its_connection(String lengths) throws Exception {
+    void an_ambiguous_body_length_ends_the_connection_with_400(String lengths) throws Exception {
         String response = raw("POST " + PATH + " HTTP/1.1\r\nHost: a\r\nAuthorization: " + TestServer.KEY + "\r\n"
                 + lengths + "\r\n\r\n0\r\n\r\nGET /health HTTP/1.1\r\nHost: a\r\n\r\n");
         assertThat(response)
@@ -251,7 +251,7 @@ final class RequestTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/health", "/nowhere"})
-    void head_has_the_header_of_get_and_no_body(String path) throws Exception {
+    void head_has_the_length_of_get_without_a_body(String path) throws Exception {
         String get = raw("GET " + path + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
         String head = raw("HEAD " + path + " HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
         assertThat(head).endsWith("\r\n\r\n");

@@ -46,7 +46,7 @@ final class SpoolTest {
     }
 
     @Test
-    void its_file_has_no_name_on_posix_systems_and_is_gone_when_closed_everywhere() throws IOException {
+    void a_spool_leaves_no_file_behind() throws IOException {
         try (Spool spool = new Spool(directory, 4096, false)) {
             spool.write(new byte[100_000]);
             assertThat(spool.isInFile()).isTrue();

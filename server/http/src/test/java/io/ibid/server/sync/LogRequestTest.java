@@ -245,7 +245,7 @@ class LogRequestTest {
     }
 
     @Test
-    void a_device_gets_back_what_it_told_of_itself_and_nothing_of_others() throws Exception {
+    void a_device_gets_back_only_its_own_peer_info() throws Exception {
         try (Ditto one = appBesideServer("one");
                 Ditto other = appBesideServer("other")) {
             one.getSync().registerSubscription("SELECT * FROM __small_peer_info");

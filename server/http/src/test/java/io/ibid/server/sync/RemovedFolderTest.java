@@ -25,7 +25,7 @@ class RemovedFolderTest {
     private Path root;
 
     @Test
-    void a_server_whose_folder_is_moved_away_is_not_ready_and_acknowledges_nothing() throws IOException {
+    void a_server_whose_folder_is_moved_acknowledges_nothing() throws IOException {
         int port = FreePort.choose();
         Path data = root.resolve("data");
         try (Ditto till = DittoFactory.create(new DittoConfig.Builder("demo")

@@ -76,7 +76,7 @@ class ServerAppTest {
     }
 
     @Test
-    void an_app_logs_in_when_it_is_asked_to_and_syncs_with_the_server() throws Exception {
+    void an_app_syncs_after_its_expiration_handler_logs_in() throws Exception {
         BlockingQueue<Duration> asked = new LinkedBlockingQueue<>();
         BlockingQueue<String> titles = new LinkedBlockingQueue<>();
         try (Ditto ditto = app("app")) {
@@ -159,7 +159,7 @@ class ServerAppTest {
 
     @Test
     @SuppressWarnings("deprecation")
-    void an_app_of_version_4_logs_in_by_its_callback_and_hears_of_each_status() throws Exception {
+    void a_callback_of_version_4_follows_the_login_status() throws Exception {
         BlockingQueue<Boolean> told = new LinkedBlockingQueue<>();
         BlockingQueue<DittoAuthenticationStatus> observed = new LinkedBlockingQueue<>();
         BlockingQueue<String> answers = new LinkedBlockingQueue<>();

@@ -159,7 +159,7 @@ class ServerModeTest {
     }
 
     @Test
-    void a_wrong_token_is_the_value_of_the_login_and_nothing_syncs() throws Exception {
+    void a_wrong_token_gives_a_failed_login_result() throws Exception {
         try (Ditto ditto = device("one")) {
             DittoAuthenticator auth = ditto.getAuth();
             BlockingQueue<DittoAuthenticator.LoginResult> logins = new LinkedBlockingQueue<>();
@@ -188,7 +188,7 @@ class ServerModeTest {
     }
 
     @Test
-    void start_without_a_handler_and_without_tls_beyond_this_machine_fail() throws Exception {
+    void start_fails_without_a_handler_or_required_tls() throws Exception {
         try (Ditto ditto = device("one")) {
             assertThatThrownBy(() -> ditto.getSync().start())
                     .isInstanceOf(DittoException.AuthenticationException.class);

@@ -99,7 +99,7 @@ class SyncOverWebSocketTest {
 
     @Test
     @Tag("slow")
-    void a_device_that_logs_in_syncs_both_ways_and_again_after_an_interruption() throws Exception {
+    void two_way_sync_resumes_after_an_interruption() throws Exception {
         device.sync().logins().use(address(), Logins.DEVELOPMENT, TOKEN);
         device.subscribe("SELECT * FROM orders", Value.Struct.EMPTY);
         run(server, "INSERT INTO orders DOCUMENTS ({'_id': 's'})");
@@ -132,7 +132,7 @@ class SyncOverWebSocketTest {
 
     @Test
     @Tag("slow")
-    void a_wrong_token_is_refused_and_nothing_syncs() throws Exception {
+    void a_device_with_a_wrong_token_syncs_nothing() throws Exception {
         assertThatThrownBy(() -> device.sync().logins().login(address(), Logins.DEVELOPMENT, "wrong"))
                 .isInstanceOf(IbidException.class)
                 .hasMessage("the server rejected the login: the token does not match the server's --dev-token")
@@ -152,7 +152,7 @@ class SyncOverWebSocketTest {
 
     @Test
     @Tag("slow")
-    void a_login_tells_who_the_user_is_and_how_long_it_lasts() throws IOException {
+    void a_login_of_seven_days_is_current_until_the_logout() throws IOException {
         ServerLogin login = device.sync().logins().login(address(), Logins.DEVELOPMENT, TOKEN);
         assertThat(login.left()).isBetween(Duration.ofDays(7).minusMinutes(2), Duration.ofDays(7));
         assertThat(login.toString()).doesNotContain(login.credential());
@@ -303,7 +303,7 @@ class SyncOverWebSocketTest {
 
     @Test
     @Tag("slow")
-    void strangers_are_cut_and_devices_are_served_all_the_same() throws Exception {
+    void cutting_off_strangers_does_not_disturb_devices() throws Exception {
         Stranger text = connect(socket -> socket.sendText("hello", true).join());
         Stranger garbage = connect(socket ->
                 socket.sendBinary(ByteBuffer.wrap(new byte[100]), true).join());
@@ -312,7 +312,7 @@ class SyncOverWebSocketTest {
         assertThat(text.ended.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isNotNull();
         assertThat(garbage.ended.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isNotNull();
         assertThat(tiny.ended.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isNotNull();
-        a_device_that_logs_in_syncs_both_ways_and_again_after_an_interruption();
+        two_way_sync_resumes_after_an_interruption();
     }
 
     @Test

@@ -69,7 +69,7 @@ class UnsyncedEvictionsTest {
 
     @Test
     @Tag("slow")
-    void the_server_gets_the_change_after_a_restart_and_the_till_keeps_nothing() throws Exception {
+    void an_evicted_change_is_delivered_after_a_restart() throws Exception {
         int port = FreePort.choose();
         try (OpenDatabase server = OpenDatabase.open(DatabaseOptions.server(directory.resolve("server"), "shop"));
                 HttpServer http = HttpListener.find()

@@ -54,7 +54,7 @@ public class HandshakeQueueTest {
     }
 
     @Test
-    public void a_connection_that_waits_too_long_is_refused_and_blocks_no_other() throws Exception {
+    public void a_connection_that_waits_too_long_is_refused() throws Exception {
         try (Tuning.Scope scope =
                 Tuning.production().with(HTTPS_HANDSHAKE_QUEUE_MS, 1).install()) {
             FutureTask<Boolean> first = occupy();

@@ -164,8 +164,7 @@ public class TlsTest {
     }
 
     @Test
-    public void changed_files_are_reloaded_and_bad_ones_keep_the_old_certificate(@TempDir Path folder)
-            throws Exception {
+    public void changed_certificate_files_are_reloaded_only_if_valid(@TempDir Path folder) throws Exception {
         CertificateAuthority authority = authority(folder);
         X509Certificate first = issue(authority, folder.resolve("1"));
         X509Certificate second = issue(authority, folder.resolve("2"));
@@ -226,7 +225,7 @@ public class TlsTest {
 
     @Test
     @Tag("slow")
-    public void plain_http_is_told_to_use_tls_and_stalled_handshakes_are_closed(@TempDir Path folder) throws Exception {
+    public void a_connection_without_a_tls_handshake_is_turned_away(@TempDir Path folder) throws Exception {
         try (RealServer server =
                 new RealServer(folder, options -> options.tls(new TlsChoice.FromOwnAuthority(List.of())))) {
             try (RawConnection plain = new RawConnection(server.http.port())) {

@@ -118,7 +118,7 @@ class UnconfirmedTest {
     }
 
     @Test
-    void a_backlog_has_the_effect_of_its_single_events_while_it_grows_and_shrinks() throws Exception {
+    void a_backlog_has_the_effect_of_its_single_events() throws Exception {
         Random random = new Random(1);
         List<ConnectorEvent> events = new ArrayList<>();
         Outbox.Position at = Outbox.Position.START;

@@ -65,7 +65,7 @@ class RetryDecisionTest {
             values |             | v:1         |             |                | RETRIED        | v:1
             values |             | v:1         |             | MAY_BE_STALE   | DELETED        |
             """)
-    void a_retry_adds_once_and_replaces_only_what_its_write_had_replaced(
+    void a_retry_applies_only_what_its_write_had_changed(
             String kind,
             String before,
             String after,

@@ -29,7 +29,7 @@ class CatalogTest {
     final TestDatabase database = new TestDatabase();
 
     @Test
-    void the_setup_takes_any_name_and_may_be_repeated() throws Exception {
+    void the_setup_takes_any_name() throws Exception {
         String odd = "\"Sales 'x'\".\"a\"\"; $setup$ %I ? \\ é.b\"";
         database.execute("""
                 CREATE SCHEMA "Sales 'x'";
@@ -155,7 +155,7 @@ class CatalogTest {
 
     @Tag("long")
     @Test
-    void tls_trusts_only_the_given_ca_and_checks_the_host(@TempDir Path folder) throws Exception {
+    void tls_verifies_the_server_as_the_settings_demand(@TempDir Path folder) throws Exception {
         String other = certificate(folder);
         String own = certificate(folder);
         assertThatThrownBy(() -> isEncrypted("?sslmode=require", Value.NULL)).isInstanceOf(SQLException.class);

@@ -69,7 +69,7 @@ class SetupSqlTest {
     }
 
     @Test
-    void the_grants_that_triggers_need_are_named_and_given() throws Exception {
+    void the_setup_gives_the_grants_that_triggers_need() throws Exception {
         database.execute("""
                 CREATE SCHEMA auth; CREATE TABLE auth.secrets (s text); GRANT USAGE ON SCHEMA auth TO %s;
                 CREATE FUNCTION auth.uid() RETURNS text LANGUAGE sql AS $$ SELECT current_setting('app.user', true) $$

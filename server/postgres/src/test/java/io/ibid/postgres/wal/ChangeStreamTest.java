@@ -77,7 +77,7 @@ class ChangeStreamTest {
     }
 
     @Test
-    void partitions_are_one_collection_and_an_unsent_large_value_is_read() throws Exception {
+    void rows_of_all_partitions_arrive_whole_in_one_collection() throws Exception {
         ChangeStream stream = follow("""
                 CREATE TABLE t (id int PRIMARY KEY, body text) PARTITION BY LIST (id);
                 CREATE TABLE t1 (body text, id int NOT NULL); ALTER TABLE t ATTACH PARTITION t1 FOR VALUES IN (1)""");
@@ -109,7 +109,7 @@ class ChangeStreamTest {
     }
 
     @Test
-    void only_a_confirmation_moves_the_slot_and_an_open_stream_lets_postgres_stop() throws Exception {
+    void only_a_confirmation_moves_the_slot() throws Exception {
         ChangeStream stream = follow("CREATE TABLE t (id int PRIMARY KEY)");
         database.execute("""
                 INSERT INTO ibid.rejections VALUES ('c', 'g', 4, 't', '1', '23514', NULL, 'no');

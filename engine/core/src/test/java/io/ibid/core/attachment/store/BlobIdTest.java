@@ -63,7 +63,7 @@ class BlobIdTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 5, 8, 1_023, 1_024, 1_025, 2_048, 2_500, 4_097})
-    void the_tree_over_pages_is_the_tree_over_chunks_and_each_page_is_proven(int leaves) throws Exception {
+    void each_page_is_proven_against_the_root_of_the_chunks(int leaves) throws Exception {
         byte[] hashes = new byte[leaves * TreeHash.BYTES];
         new Random(leaves).nextBytes(hashes);
         byte[] expected = plainRoot(cut(hashes));
@@ -119,7 +119,7 @@ class BlobIdTest {
     }
 
     @Test
-    void an_id_is_read_with_and_without_its_first_two_letters() {
+    void the_first_two_letters_of_an_id_are_optional() {
         AttachmentId id = idOf(pattern(10));
         byte[] hash = Arrays.copyOfRange(id.bytes(), 2, AttachmentId.LENGTH);
         String bare = Base64.getUrlEncoder().withoutPadding().encodeToString(hash);

@@ -47,7 +47,7 @@ public class ParserTest {
 
     @Test
     @Tag("slow")
-    void deep_nesting_is_refused_and_never_exhausts_the_stack() {
+    void deep_nesting_is_refused_before_the_stack_overflows() {
         int deep = 100_000;
         for (String hostile : List.of(
                 "SELECT " + "(".repeat(deep),

@@ -76,7 +76,7 @@ final class CachedStorageTest {
     }
 
     @Test
-    void a_shared_value_is_not_copied_and_no_later_write_changes_it() {
+    void a_shared_value_is_safe_to_hold_without_a_copy() {
         Storage storage = new CachedStorage(new MemoryStorage(), allowing(1_000_000), TABLE);
         write(storage, 1);
         byte[] shared;

@@ -24,7 +24,7 @@ class FileNamesTest {
     }
 
     @Test
-    void a_positive_number_has_one_spelling_and_fits_a_long() {
+    void only_canonical_positive_longs_are_accepted() {
         assertThat(List.of("1", "10", "9".repeat(18), "9".repeat(19), "0", "01", "+1", "-1", "1-2", "٣", ""))
                 .filteredOn(FileNames::isPositiveNumber)
                 .containsExactly("1", "10", "9".repeat(18));

@@ -20,7 +20,7 @@ class BlockCacheTest {
 
     @ParameterizedTest
     @ValueSource(longs = {256L << 20, 16L << 30})
-    void it_fills_a_sixteenth_of_any_heap_and_keeps_the_block_in_use(long heapBytes) {
+    void a_full_cache_evicts_unused_blocks_at_any_heap_size(long heapBytes) {
         MemoryAccount memory = new MemoryBudget(heapBytes).newStoreAccount();
         BlockCache cache = cacheOn(memory);
         BlockCache.Entry[] slots = new BlockCache.Entry[3_000];

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class RecentTest {
 
     @Test
-    void the_last_writes_are_known_and_newer_ones_count() {
+    void the_newest_write_of_a_key_wins() {
         Recent recent =
                 Recent.NONE.after(written("a", "1")).after(written("b", "2")).after(written("a", "3"));
 

@@ -45,7 +45,7 @@ class ViolationBackoffTest {
     }
 
     @Test
-    void others_are_not_concerned_and_a_crowd_does_not_grow_the_list_for_ever() {
+    void a_full_list_takes_no_further_peers() {
         for (int i = 0; i < 2_000; i++) {
             penalties.add(key(i + 2), "a crowd", 0);
         }

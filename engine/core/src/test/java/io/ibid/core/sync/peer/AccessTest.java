@@ -36,7 +36,7 @@ class AccessTest {
     }
 
     @Test
-    void a_device_may_read_what_it_has_told_of_itself_and_nothing_of_others() {
+    void a_device_may_read_only_its_own_information() {
         RemotePeer device = remote(false);
         assertThat(access.mayRead(device, told(device.peerKey().toString()))).isTrue();
         assertThat(access.mayRead(device, told("another"))).isFalse();

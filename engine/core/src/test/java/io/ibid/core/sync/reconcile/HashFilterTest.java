@@ -25,7 +25,7 @@ class HashFilterTest {
     }
 
     @Test
-    void every_member_is_found_and_one_stranger_in_256() {
+    void a_filter_errs_only_on_one_stranger_in_256() {
         SplittableRandom random = new SplittableRandom(1);
         for (int size : new int[] {1, 2, 100, 5_000, SyncThreshold.HELD_FILTER_ITEMS.intValue()}) {
             long[] members = hashes(random, size);
@@ -47,7 +47,7 @@ class HashFilterTest {
     }
 
     @Test
-    void a_filter_survives_its_bytes_and_takes_ten_bits_a_member() {
+    void a_filter_round_trips_in_ten_bits_a_member() {
         SplittableRandom random = new SplittableRandom(2);
         for (int size = 1; size < 3_000; size += 1 + size / 7) {
             long[] members = hashes(random, size);

@@ -90,7 +90,7 @@ class ReconciliationTest {
     }
 
     @Test
-    void documents_of_one_time_and_even_of_one_place_are_told_apart() {
+    void documents_with_the_same_sort_key_are_told_apart() {
         SplittableRandom random = new SplittableRandom(1);
         ItemSet.Builder mine = new ItemSet.Builder();
         ItemSet.Builder theirs = new ItemSet.Builder();
@@ -104,7 +104,7 @@ class ReconciliationTest {
     }
 
     @Test
-    void a_side_with_nothing_and_a_side_with_much_settle_it_in_few_messages() {
+    void an_empty_side_reconciles_in_few_messages() {
         SplittableRandom random = new SplittableRandom(3);
         List<Item> many = new ArrayList<>();
         for (int i = 0; i < 20_000; i++) {
@@ -119,7 +119,7 @@ class ReconciliationTest {
 
     @Test
     @Tag("slow")
-    void the_bytes_follow_the_differences_and_not_the_documents() {
+    void the_traffic_depends_on_the_number_of_differences() {
         SplittableRandom random = new SplittableRandom(4);
         List<Item> common = new ArrayList<>();
         for (int i = 0; i < 100_000; i++) {

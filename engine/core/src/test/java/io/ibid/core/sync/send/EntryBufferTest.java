@@ -124,7 +124,7 @@ class EntryBufferTest {
     }
 
     @Test
-    void a_run_is_reused_at_most_once_and_not_while_the_remote_peer_may_free_it() {
+    void using_a_spent_or_suspended_run_fails_an_assertion() {
         offer("a");
         RemoteStaging.OfferedRun run = remote.runsFrom(key("a"), DELTA.vv()).getFirst();
         remote.onCut(false);

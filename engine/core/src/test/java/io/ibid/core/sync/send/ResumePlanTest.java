@@ -57,7 +57,7 @@ class ResumePlanTest {
     }
 
     @Test
-    void each_valid_backfill_continues_on_its_own_lane_and_the_rest_share_one() {
+    void only_a_valid_backfill_gets_its_own_lane() {
         assertThat(plan(offer(5, 2L), offer(INVALID, 1L), offer(6, 2L), offer(7, 3L, 4L)))
                 .containsExactly(
                         "LIVE [] NO_VALID_CHECKPOINT 0",

@@ -47,7 +47,7 @@ class ResumptionTest {
 
     @Test
     @Tag("slow")
-    void a_token_must_speak_of_a_commit_that_this_store_has_and_remembers() {
+    void a_token_must_name_a_commit_that_the_store_remembers() {
         long commit = store.upsert("{\"_id\":\"x\"}");
         StoreId storeId;
         int chain;

@@ -28,7 +28,7 @@ class SendPhasesTest {
     }
 
     @Test
-    void a_cut_needs_an_answer_before_the_next_one_and_never_goes_back() {
+    void a_cut_or_an_ack_out_of_order_is_rejected() {
         unit.start(7, 0);
         cut(7, 0);
         assertThatThrownBy(() -> cut(8, 0))

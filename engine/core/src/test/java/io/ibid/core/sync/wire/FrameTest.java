@@ -317,7 +317,7 @@ class FrameTest {
     }
 
     @Test
-    void a_signature_precedes_its_entry_and_must_fit_it() {
+    void a_signature_travels_only_with_the_entry_it_fits() {
         Delta delta = new Histories(5).next();
         Delta other = new Delta(
                 VersionVector.of(Actor.ZERO, 1),

@@ -236,7 +236,7 @@ final class PlainEntryTest {
     }
 
     @Test
-    void every_whole_existing_document_is_plain_and_gives_the_record_of_a_merge() {
+    void a_plain_document_is_stored_as_a_merge_would_store_it() {
         List<Document> documents = documents();
         List<Delta> deltas = documents.stream()
                 .map(document -> document.extract(random.nextInt(8) > 0 ? Known.NOTHING : new Known.ByCommit(1)))

@@ -47,7 +47,7 @@ class JournalTest {
 
     @Test
     @Tag("slow")
-    void whatever_a_power_cut_takes_every_synced_entry_is_there_once_and_in_order() throws IOException {
+    void synced_entries_survive_any_power_cut() throws IOException {
         for (int seed = 0; seed < HISTORIES; seed++) {
             try {
                 liveThrough(new Random(seed));
@@ -109,7 +109,7 @@ class JournalTest {
     }
 
     @Test
-    void a_full_disk_rejects_the_entry_and_keeps_the_earlier_ones() throws IOException {
+    void a_full_disk_loses_only_the_rejected_entry() throws IOException {
         PowerCutFolder folder = new PowerCutFolder(new Random(1));
         TestOwner owner = new TestOwner(folder, 1 << 20);
         owner.open();
@@ -343,7 +343,7 @@ class JournalTest {
     }
 
     @Test
-    void several_threads_share_syncs_and_an_interrupt_disturbs_none() throws Exception {
+    void interrupted_threads_lose_no_entry() throws Exception {
         TestOwner owner = new TestOwner(new DiskFolder(directory), 64 << 10);
         owner.open();
         AtomicInteger done = new AtomicInteger();
@@ -372,7 +372,7 @@ class JournalTest {
     }
 
     @Test
-    void files_are_used_again_and_gone_when_everything_is_at_home() throws IOException {
+    void the_journal_keeps_only_the_files_it_needs() throws IOException {
         TestOwner owner = new TestOwner(new DiskFolder(directory), 64 << 10);
         owner.open();
         Random random = new Random(1);

@@ -113,13 +113,13 @@ public final class MdnsProtocolTest {
     @Test
     @Tag("long")
     void fifty_peers_share_a_query_a_minute() throws IOException {
-        an_unchanged_network_shares_one_query_a_minute_and_no_peer_expires(50);
+        an_unchanged_network_shares_one_query_a_minute(50);
     }
 
     @ParameterizedTest
     @Tag("slow")
     @ValueSource(ints = {1, 2, 10})
-    void an_unchanged_network_shares_one_query_a_minute_and_no_peer_expires(int size) throws IOException {
+    void an_unchanged_network_shares_one_query_a_minute(int size) throws IOException {
         start(size);
         run(200_000);
         int queried = 0;
@@ -192,7 +192,7 @@ public final class MdnsProtocolTest {
     }
 
     @Test
-    void a_responder_without_additional_records_is_found_kept_and_withdrawn() throws IOException {
+    void a_responder_without_additional_records_is_tracked() throws IOException {
         Peer peer = new Peer();
         String instance = "terse." + SERVICE_TYPE;
         while (nowMs < 600_000) {
@@ -212,7 +212,7 @@ public final class MdnsProtocolTest {
     }
 
     @Test
-    void only_a_txt_record_that_stays_missing_is_queried_and_only_three_times() throws IOException {
+    void only_a_missing_txt_record_gets_its_three_queries() throws IOException {
         start(1);
         multicast(0, records("known").announcement());
         for (String name : List.of(
@@ -257,7 +257,7 @@ public final class MdnsProtocolTest {
 
     /** Release 0.2.0 sends this query every five seconds. */
     @Test
-    void each_query_without_known_answers_gets_a_response_and_replaces_ours() throws IOException {
+    void a_query_without_known_answers_replaces_ours() throws IOException {
         start(2);
         run(20_000);
         for (int i = 0; i < 40; i++) {
@@ -283,7 +283,7 @@ public final class MdnsProtocolTest {
 
     @Test
     @Tag("slow")
-    public void a_flood_of_names_leaves_queries_small_and_keeps_no_neighbour_out() throws IOException {
+    public void a_flood_of_names_does_not_disturb_discovery() throws IOException {
         start(1);
         multicast(0, records("no label").announcement());
         for (int i = 0; i < 1_100; i++) {

@@ -28,7 +28,7 @@ final class MdnsScheduleTest {
     }
 
     @Test
-    void a_peer_starts_at_once_and_backs_off_to_a_minute() {
+    void a_new_peer_backs_off_to_one_query_a_minute() {
         run(200, nowMs -> {});
         assertThat(querySeconds).containsExactly(0L, 1L, 3L, 7L, 15L, 31L, 63L, 123L, 183L);
         assertThat(announcementSeconds).containsExactly(0L, 1L, 3L, 7L);

@@ -80,7 +80,7 @@ class GattStreamTest {
     }
 
     @Test
-    void reordered_pieces_are_read_in_order_and_a_repeated_one_ends_the_stream() throws IOException {
+    void pieces_are_read_in_order_until_one_repeats() throws IOException {
         listener = GattStream.accept(hex("0007 00 00 01f4"), notifications);
         for (String piece : List.of("0007 01 40 0a", "0008 02 40 ff", "00", "0007 03 40 0c", "0007 02 40 0b")) {
             listener.receive(hex(piece));
@@ -92,7 +92,7 @@ class GattStreamTest {
 
     @Test
     @Tag("slow")
-    void a_lost_piece_ends_the_stream_and_no_later_byte_is_read() {
+    void a_lost_piece_ends_the_stream() {
         listener = GattStream.accept(hex("0007 00 00 01f4"), notifications);
         listener.receive(hex("0007 02 40 0b"));
         assertThatThrownBy(listener.input()::read).hasMessageContaining("was lost");

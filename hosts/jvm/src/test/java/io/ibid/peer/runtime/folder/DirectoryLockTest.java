@@ -37,8 +37,7 @@ final class DirectoryLockTest {
 
     @Test
     @Tag("slow")
-    void a_second_opener_in_this_process_is_refused_and_lets_no_other_process_in()
-            throws IOException, InterruptedException {
+    void a_refused_second_opener_leaves_the_lock_in_place() throws IOException, InterruptedException {
         Path directory = folder.resolve("database");
         try (DirectoryLock first = DirectoryLock.acquire(directory)) {
             assertThat(first).isNotNull();
@@ -117,7 +116,7 @@ final class DirectoryLockTest {
     }
 
     @Test
-    void a_database_opens_on_an_interrupted_thread_and_leaves_it_interrupted() {
+    void opening_a_database_preserves_an_interrupt() {
         for (int opening = 0; opening < 2; opening++) {
             Thread.currentThread().interrupt();
             try {
@@ -141,7 +140,7 @@ final class DirectoryLockTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void another_class_loader_is_rejected_and_leaves_the_locks_of_the_system() throws Exception {
+    void a_rejected_class_loader_leaves_the_file_locks_held() throws Exception {
         List<URL> path = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(":", -1)) {
             path.add(Path.of(entry).toUri().toURL());

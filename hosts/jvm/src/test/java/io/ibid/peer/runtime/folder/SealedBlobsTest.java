@@ -71,7 +71,7 @@ final class SealedBlobsTest {
     }
 
     @Test
-    void a_download_is_sealed_while_it_is_partial_and_resumes() {
+    void a_sealed_partial_download_can_be_resumed() {
         byte[] planted = "planted-content".getBytes(UTF_8);
         System.arraycopy(planted, 0, content, CHUNK, planted.length);
         try (Blobs.Partial partial = blobs.partial("planted-name")) {

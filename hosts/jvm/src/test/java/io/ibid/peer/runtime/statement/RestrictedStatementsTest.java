@@ -105,7 +105,7 @@ class RestrictedStatementsTest {
     }
 
     @Test
-    void an_insert_needs_no_read_permission_and_shows_no_values() {
+    void a_write_only_user_can_insert_without_seeing_values() {
         assertThat(shop("INSERT INTO inbox DOCUMENTS ({'_id':'m','t':1}) ON ID CONFLICT DO UPDATE RETURNING *"))
                 .isEqualTo("'m'");
         assertThat(shop("INSERT INTO inbox DOCUMENTS ({'t':2})")).isNotEmpty();

@@ -194,7 +194,7 @@ class TransactionsTest {
     }
 
     @Test
-    void a_transaction_sees_what_it_wrote_and_nobody_else_does_before_its_end() {
+    void only_a_transaction_sees_its_uncommitted_writes() {
         run("INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 1})");
         database.transaction(scope -> {
             run(scope, "UPDATE c SET n = 2");
@@ -290,7 +290,7 @@ class TransactionsTest {
     }
 
     @Test
-    void a_write_from_inside_is_refused_at_once_and_the_transaction_goes_on() {
+    void a_nested_write_is_refused_without_a_rollback() {
         database.transaction(scope -> {
             for (Runnable nested : List.<Runnable>of(
                     () -> run("INSERT INTO c DOCUMENTS ({'_id': 1})"), () -> database.transaction(inner -> null))) {
@@ -305,7 +305,7 @@ class TransactionsTest {
     }
 
     @Test
-    void a_transaction_that_only_reads_sees_one_snapshot_and_stops_nobody() {
+    void a_read_only_transaction_sees_one_snapshot() {
         run("INSERT INTO c DOCUMENTS ({'_id': 1})");
         Committed<String> outcome = database.transaction(READING, scope -> {
             assertThat(scope.isReadOnly()).isTrue();

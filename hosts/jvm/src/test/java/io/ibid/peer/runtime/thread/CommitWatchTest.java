@@ -92,7 +92,7 @@ class CommitWatchTest {
     }
 
     @Test
-    void an_interruption_ends_the_waiting_and_is_kept() throws Exception {
+    void an_interrupted_wait_fails_with_the_flag_still_set() throws Exception {
         AtomicReference<Thread> thread = new AtomicReference<>();
         CompletableFuture<Boolean> kept = CompletableFuture.supplyAsync(() -> {
             thread.set(Thread.currentThread());

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class InFlightTest {
     @Test
-    void closing_rejects_new_calls_and_waits_for_the_running_one() {
+    void closing_drains_the_calls_in_flight() {
         InFlight calls = new InFlight();
         assertThat(calls.tryEnter()).isTrue();
         FutureTask<Boolean> closing = new FutureTask<>(() -> calls.close(2L * Wait.LIMIT_MS));

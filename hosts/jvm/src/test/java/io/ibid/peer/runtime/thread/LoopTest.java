@@ -89,7 +89,7 @@ class LoopTest {
     }
 
     @RepeatedTest(10)
-    void tasks_never_overlap_and_those_of_one_thread_keep_their_order() throws Exception {
+    void tasks_run_one_at_a_time_in_each_threads_order() throws Exception {
         int threads = 8;
         int tasksEach = 20_000;
         int[] last = new int[threads];

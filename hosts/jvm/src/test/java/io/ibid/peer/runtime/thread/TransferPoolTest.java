@@ -33,7 +33,7 @@ class TransferPoolTest {
     }
 
     @Test
-    void closing_interrupts_the_running_work_and_fails_the_rest() throws InterruptedException {
+    void closing_cancels_all_unfinished_work() throws InterruptedException {
         CountDownLatch running = new CountDownLatch(1);
         try (Loop loop = new Loop("loop", this::record)) {
             TransferPool pool = new TransferPool("transfer-", 1, Wait.LIMIT, loop);

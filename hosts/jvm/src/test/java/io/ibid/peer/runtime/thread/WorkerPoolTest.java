@@ -86,7 +86,7 @@ class WorkerPoolTest {
     }
 
     @Test
-    void a_busy_loop_hears_of_it_in_its_turn_and_the_sync_thread_serves_it() throws Exception {
+    void a_busy_loop_runs_the_callback_on_its_own_thread() throws Exception {
         CountDownLatch worked = new CountDownLatch(1);
         loop.execute(() -> {
             workers.run(worked::countDown, written -> {

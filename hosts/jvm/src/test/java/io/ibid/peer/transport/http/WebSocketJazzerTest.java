@@ -49,7 +49,7 @@ class WebSocketJazzerTest implements FuzzTarget {
     }
 
     @Test
-    void fragments_are_joined_and_nothing_follows_a_close() throws IOException {
+    void a_fragmented_message_is_read_only_up_to_a_close() throws IOException {
         assertThat(events(Hex.parse(FRAGMENTS_AROUND_A_PING + "8800" + "8201cc")))
                 .containsExactly("ping 07", "aabb");
     }

@@ -112,7 +112,7 @@ class KeptLoginsTest {
     /** A folder in the place of the temporary file fails every write, as a full disk does. */
     @Test
     @Tag("slow")
-    void a_logout_lasts_and_a_login_is_saved_later_when_the_file_cannot_be_written() throws Exception {
+    void a_login_change_survives_a_failed_write_of_the_file() throws Exception {
         ServerLogin login = login(System.currentTimeMillis(), ServerLogin.Lifetime.of(CLOCK, HOUR_MS, HOUR_MS));
         KeptLogins logins = open();
         logins.put(SERVER, login);
@@ -171,7 +171,7 @@ class KeptLoginsTest {
 
     /** The fixture is from the overlap of a rotation, and never changes. */
     @Test
-    void a_stored_login_keeps_its_bytes_and_the_secret_of_each_authority() throws IOException {
+    void a_login_of_release_0_3_0_survives_a_round_trip() throws IOException {
         byte[] stored;
         try (InputStream fixture = KeptLoginsTest.class.getResourceAsStream("logins-0.3.0.json")) {
             stored = fixture.readAllBytes();

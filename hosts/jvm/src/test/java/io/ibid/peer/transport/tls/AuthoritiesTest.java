@@ -55,7 +55,7 @@ class AuthoritiesTest {
     }
 
     @Test
-    void a_login_from_an_overlap_links_with_both_sides_and_those_do_not_link() throws Exception {
+    void only_logins_with_a_common_authority_link() throws Exception {
         assertLink(login(before), login(during));
         assertLink(login(during), login(after));
         assertLink(login(during), login(after.rotated(Instant.EPOCH)));

@@ -36,7 +36,7 @@ class CertificateAuthorityTest {
     }
 
     @Test
-    void it_is_created_once_and_damage_is_reported() throws IOException {
+    void a_damaged_authority_is_reported_instead_of_replaced() throws IOException {
         assertThat(CertificateAuthority.open(folder, "shop", DataCipher.NONE).certificate())
                 .isEqualTo(authority.certificate());
         String whole = Files.readString(file);

@@ -93,7 +93,7 @@ class SharedKeyTest {
 
     @Test
     @Tag("slow")
-    void peers_with_the_same_key_are_connected_and_know_each_other() throws Exception {
+    void peers_with_the_same_key_authenticate_each_other() throws Exception {
         KeyPair one = TestKeys.device();
         KeyPair two = TestKeys.device();
         End accepted = new End();

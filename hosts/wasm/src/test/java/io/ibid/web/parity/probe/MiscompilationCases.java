@@ -161,7 +161,7 @@ final class MiscompilationCases {
         return texts[3].length();
     }
 
-    void zero_has_a_sign_and_nan_equals_itself_in_a_record() {
+    void a_record_compares_doubles_as_on_the_jvm() {
         for (double number : new double[] {0, Double.NaN}) {
             calls(number, () -> -number, () -> new Value.Float(number).equals(new Value.Float(-number)));
         }

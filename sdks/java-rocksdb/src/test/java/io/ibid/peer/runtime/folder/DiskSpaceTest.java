@@ -125,7 +125,7 @@ class DiskSpaceTest {
     }
 
     @Test
-    void in_the_scratch_storage_which_has_no_journal_and_does_not_outlive_a_crash() throws Exception {
+    void the_scratch_storage_keeps_no_dead_data_on_disk() throws Exception {
         Path scratch = Files.createDirectories(folder.resolve("scratch"));
         Files.write(scratch.resolve("000007.sst"), new byte[100]);
         try (Tuning.Scope scope = SOON.install();

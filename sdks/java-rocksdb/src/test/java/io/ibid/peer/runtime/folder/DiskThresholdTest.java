@@ -56,7 +56,7 @@ class DiskThresholdTest {
     private Path temporary;
 
     @Test
-    void every_threshold_is_met_from_both_sides_and_no_result_changes() throws Exception {
+    void no_disk_threshold_changes_a_result() throws Exception {
         aSlowReclaimerDelaysNeitherWritesNorTheClose();
         for (int seed = 0; seed < SEEDS; seed++) {
             Tuning tuning = seed == 0 ? smallest() : Tuning.tiny(seed);

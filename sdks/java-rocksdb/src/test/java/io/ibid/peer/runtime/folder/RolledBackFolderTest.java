@@ -29,7 +29,7 @@ class RolledBackFolderTest {
 
     @ParameterizedTest
     @EnumSource(StoreKind.class)
-    void a_copy_of_the_open_folder_is_put_back_and_written_offline(StoreKind kind) throws IOException {
+    void a_rolled_back_folder_converges_after_offline_writes(StoreKind kind) throws IOException {
         Path folder = temporary.resolve("till");
         Path copy = temporary.resolve("copy");
         try (OpenDatabase remote = open(null, kind)) {

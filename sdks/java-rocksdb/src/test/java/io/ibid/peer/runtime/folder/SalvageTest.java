@@ -164,7 +164,7 @@ class SalvageTest {
     }
 
     @Test
-    void a_remote_peer_gives_back_the_lost_commits_and_takes_new_ones() throws Exception {
+    void a_salvaged_store_converges_with_a_remote_peer() throws Exception {
         try (OpenDatabase other = open(null)) {
             other.subscribe("SELECT * FROM c", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
             other.sync().start(List.of("127.0.0.1:0"), List.of());
@@ -216,7 +216,7 @@ class SalvageTest {
     }
 
     @Test
-    void damaged_blocks_cost_their_own_documents_only_and_each_is_named() throws IOException {
+    void a_damaged_block_costs_only_the_documents_listed_as_lost() throws IOException {
         Path table = closedWithOneTable();
         for (long at : new long[] {100, 100_000, 120_000, 200_000}) {
             flipBit(table, at);
@@ -266,7 +266,7 @@ class SalvageTest {
     }
 
     @Test
-    void a_server_reports_damage_drops_nothing_and_serves_what_is_whole() throws IOException {
+    void a_damaged_server_keeps_serving_without_a_salvage() throws IOException {
         Path table = closedWithDamagedValueOf(5);
         if (kind == StoreKind.SORTED_FILES) {
             try (Storage storage = kind.engine().open(store(), Profile.SMALL)) {
@@ -289,7 +289,7 @@ class SalvageTest {
     }
 
     @Test
-    void a_torn_sector_behind_the_last_commit_is_listed_and_costs_nothing() throws IOException {
+    void a_torn_sector_behind_the_last_commit_costs_no_document() throws IOException {
         Path journal = killedAfterInserts();
         byte[] content = Files.readAllBytes(journal);
         int end = content.length;
@@ -379,7 +379,7 @@ class SalvageTest {
     }
 
     @Test
-    void unreadable_entries_are_dropped_and_derived_ones_rebuilt() throws Exception {
+    void a_salvage_drops_only_what_it_cannot_rebuild() throws Exception {
         List<String> expected = new ArrayList<>(closedWithTwoTables());
         plant(batch -> {
             batch.put(Keys.document(1, id(5)), new byte[] {64, 1, 2});

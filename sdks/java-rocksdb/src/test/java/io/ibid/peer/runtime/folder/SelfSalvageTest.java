@@ -114,7 +114,7 @@ class SelfSalvageTest {
     }
 
     @Test
-    void a_flipped_bit_costs_plain_sorted_files_nothing_and_the_others_one_block() throws IOException {
+    void a_flipped_bit_costs_at_most_one_block() throws IOException {
         till.order(0, 60);
         till.device.close();
         spoilMiddleOfLargestTable(1);
@@ -143,7 +143,7 @@ class SelfSalvageTest {
     }
 
     @Test
-    void a_running_device_salvages_itself_and_its_observers_follow() throws IOException {
+    void observers_follow_the_salvage_of_a_running_device() throws IOException {
         till.order(0, 60);
         till.device.close();
         spoilMiddleOfLargestTable(2);

@@ -128,7 +128,7 @@ class SmallFilesTest {
     }
 
     @Test
-    void a_newer_format_is_not_taken_for_damage_and_can_be_deleted() throws IOException {
+    void a_newer_format_is_not_taken_for_damage() throws IOException {
         DatabaseOptions options = FolderKind.SORTED_FILES.options(folder());
         create(options);
         for (byte[] newer : List.of(

@@ -73,8 +73,7 @@ final class StoreKillTest {
 
     @ParameterizedTest
     @EnumSource(Setup.class)
-    void killing_the_writing_process_keeps_every_synced_batch_and_no_half_one(Setup setup)
-            throws IOException, InterruptedException {
+    void a_kill_keeps_every_synced_batch_whole(Setup setup) throws IOException, InterruptedException {
         Random random = new Random(1);
         int rounds = Boolean.getBoolean("ibid.long") ? setup.longRounds : 3;
         int acknowledged = 0;
