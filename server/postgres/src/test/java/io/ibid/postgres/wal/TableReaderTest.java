@@ -1,12 +1,12 @@
 package io.ibid.postgres.wal;
 
+import io.ibid.postgres.table.Column;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Catalog;
 import io.ibid.postgres.table.ConnectorSettings;
-import io.ibid.postgres.table.Halt;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
 import io.ibid.postgres.table.TestDatabase;
@@ -27,15 +27,16 @@ class TableReaderTest {
     final TestDatabase database = new TestDatabase();
 
     @Test
-    void a_row_beyond_the_heap_halts() throws Exception {
+    void a_value_beyond_the_heap_is_marked_as_unreadable() throws Exception {
         assertThat(read("SELECT 1, repeat('x', 70 << 20)"))
-                .contains("find: a row of the table \"public\".\"t\" takes 70 MiB", "lock: a row of the table");
+                .contains("find: note is unreadable", "find: 1 rows", "lock: note is unreadable", "lock: 1 rows");
     }
 
     @Test
     void rows_that_exceed_the_heap_together_come_in_parts() throws Exception {
         assertThat(read("SELECT n, repeat('x', 1 << 20) FROM generate_series(80, 2, -1) n"))
-                .contains("find: 79 rows", "lock: 79 rows");
+                .contains("find: 79 rows", "lock: 79 rows")
+                .doesNotContain("unreadable");
     }
 
     private String read(String rows) throws Exception {
@@ -54,8 +55,6 @@ class TableReaderTest {
                 try {
                     Table table = Catalog.read(sql, settings).getFirst();
                     System.out.println(method + ": " + count(sql, table, method) + " rows");
-                } catch (Halt halt) {
-                    System.out.println(method + ": " + halt.getMessage());
                 } finally {
                     sql.abort(Runnable::run);
                 }
@@ -72,7 +71,15 @@ class TableReaderTest {
                         ? TableReader.find(sql, table, ids)
                         : TableReader.lock(sql, table, table.columns(), ids);
                 assertThat(part).map(RowImage::id).isEqualTo(ids.subList(0, part.size()));
-                rows += part.stream().filter(row -> row.fields() != null).count();
+                for (RowImage row : part) {
+                    if (row.fields() != null) {
+                        rows++;
+                        Column unreadable = table.unreadableIn(row.fields());
+                        if (unreadable != null) {
+                            System.out.println(method + ": " + unreadable.name() + " is unreadable");
+                        }
+                    }
+                }
                 left = left.subList(part.size(), left.size());
                 limit = 2 * part.size();
             }
