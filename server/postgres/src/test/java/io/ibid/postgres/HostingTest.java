@@ -14,6 +14,7 @@ import io.ibid.server.feed.Connectors;
 import io.ibid.server.http.Fields;
 import io.ibid.server.routing.Role;
 import io.ibid.testbed.LocalPostgres;
+import io.ibid.testkit.LogLines;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.time.ZoneId;
@@ -173,7 +174,7 @@ class HostingTest extends ConnectorFixture {
 
     @Tag("long")
     @Test
-    void a_slot_that_was_idle_for_too_long_halts_with_the_name_of_that_timeout() throws Exception {
+    void a_slot_that_was_idle_for_too_long_is_replaced() throws Exception {
         assumeTrue(sql.getMetaData().getDatabaseMajorVersion() >= 18, "the timeout needs PostgreSQL 18");
         sql(STOCK);
         connect("stock");
@@ -188,14 +189,14 @@ class HostingTest extends ConnectorFixture {
             postgres.sql("postgres", "ALTER SYSTEM RESET idle_replication_slot_timeout; SELECT pg_reload_conf()");
         }
         sql("INSERT INTO stock VALUES (1, 0, 'tea')");
-        connectors = new Connectors(database, () -> allowed);
 
-        awaitState(Connector.State.HALTED);
-        assertThat(Objects.requireNonNull(progress().problem()).remedy())
-                .contains("idle_replication_slot_timeout")
-                .doesNotContain("max_slot_wal_keep_size");
-        connectors.resync("shop", Connector.Keep.POSTGRES);
-        awaitDocuments("SELECT note FROM stock", "{'note':'tea'}");
+        try (LogLines log = new LogLines("io.ibid")) {
+            connectors = new Connectors(database, () -> allowed);
+            awaitDocuments("SELECT note FROM stock", "{'note':'tea'}");
+            assertThat(log.lines().toString())
+                    .contains("idle_replication_slot_timeout")
+                    .doesNotContain("max_slot_wal_keep_size");
+        }
     }
 
     @Test
