@@ -65,6 +65,7 @@ final class NaiveAdditions {
 
     static Value call(String name, List<Value> a) {
         if (name.equals("greatest") || name.equals("least")) {
+            NaiveDates.requireOrderOfTime(a);
             return extreme(a, name.equals("least"));
         }
         if (WITH_VALUES.contains(name)) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class NaiveDates {
     private static final Pattern ISO = Pattern.compile("([0-9]{4})-([0-9]{2})-([0-9]{2})[Tt ]([0-9]{2}):([0-9]{2})"
             + "(?::([0-9]{2})(?:\\.([0-9]+))?)?([Zz]|[+-][0-9]{2}(?::?[0-9]{2})?)");
+    private static final Pattern WITHOUT_ZONE = Pattern.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}([Tt ][0-9:.]+)?");
     private static final int RANGE_MAX = 10_000;
 
     private NaiveDates() {}
@@ -63,6 +64,45 @@ final class NaiveDates {
             case "date_range" -> range(date, arguments);
             default -> throw new AssertionError("the naive evaluator has no function " + name);
         };
+    }
+
+    /** Applies an operator. Dates compare by their time with the clock, and are ordered by it if their offsets differ. */
+    static Value operation(String operator, Value a, Value b, boolean meetsClock) {
+        Date x = a instanceof Value.Text ? date(a) : null;
+        Date y = b instanceof Value.Text ? date(b) : null;
+        boolean isOrder = List.of("<", "<=", ">", ">=").contains(operator);
+        boolean isByTime = isOrder && x != null && y != null && !x.time.getOffset().equals(y.time.getOffset());
+        if (meetsClock && (operator.equals("+") || operator.equals("-"))) {
+            NaiveFields.require(x == null && y == null && !lacksZone(a) && !lacksZone(b), "a number");
+        } else if (meetsClock && (isOrder || operator.equals("=") || operator.equals("!="))) {
+            NaiveFields.require(!(isNumber(a) && lacksZone(b)) && !(isNumber(b) && lacksZone(a)), "a date with a zone");
+            isByTime = (x != null || isNumber(a)) && (y != null || isNumber(b));
+        }
+        return isByTime
+                ? NaiveOperators.operation(operator, milliseconds(x, a), milliseconds(y, b))
+                : NaiveOperators.operation(operator, a, b);
+    }
+
+    /** Refuses dates whose text gives another order than their time. */
+    static void requireOrderOfTime(List<Value> values) {
+        for (Value a : values) {
+            for (Value b : values) {
+                NaiveFields.require(
+                        operation("<", a, b, false).equals(NaiveOperators.operation("<", a, b)), "in the order of time");
+            }
+        }
+    }
+
+    private static boolean isNumber(Value value) {
+        return value instanceof Value.Int || value instanceof Value.Float;
+    }
+
+    private static boolean lacksZone(Value value) {
+        return value instanceof Value.Text(String text) && WITHOUT_ZONE.matcher(text).matches();
+    }
+
+    private static Value milliseconds(@Nullable Date date, Value otherwise) {
+        return date == null ? otherwise : Value.of(date.time.toInstant().toEpochMilli());
     }
 
     static @Nullable Date date(Value value) {

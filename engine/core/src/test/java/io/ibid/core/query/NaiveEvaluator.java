@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import io.ibid.core.query.expression.ClockTimes;
 import static io.ibid.core.query.NaiveOperators.absent;
 import static io.ibid.core.query.NaiveOperators.and;
 import static io.ibid.core.query.NaiveOperators.arithmetic;
@@ -118,7 +119,9 @@ final class NaiveEvaluator {
             case Expression.Subscript it -> element(evaluate(it.base()), it.index());
             case Expression.Negation it -> arithmetic("-", Value.of(0), evaluate(it.operand()), true);
             case Expression.Not it -> not(evaluate(it.operand()));
-            case Expression.Operation it -> operation(it.operator().text(), evaluate(it.left()), evaluate(it.right()));
+            case Expression.Operation it -> 
+                NaiveDates.operation(
+                        it.operator().text(), evaluate(it.left()), evaluate(it.right()), meetsClock(it.left(), it.right()));
             case Expression.And it ->
                 it.operands().stream()
                         .map(this::evaluate)
@@ -159,9 +162,10 @@ final class NaiveEvaluator {
             }
             case Expression.Between it -> {
                 Value x = evaluate(it.operand());
+                boolean meetsClock = meetsClock(it.operand(), it.low(), it.high());
                 yield negated(
                         it.negated(),
-                        and(operation(">=", x, evaluate(it.low())), operation("<=", x, evaluate(it.high()))));
+                        and(NaiveDates.operation(">=", x, evaluate(it.low()), meetsClock), NaiveDates.operation("<=", x, evaluate(it.high()), meetsClock)));
             }
             case Expression.Match it -> negated(it.negated(), match(it));
             case Expression.Case it -> choice(it);
@@ -247,6 +251,10 @@ final class NaiveEvaluator {
     private Value match(Expression.Match match) {
         Value escape = match.escape() == null ? Value.of("\\") : evaluate(match.escape());
         return NaivePatterns.match(match.kind(), evaluate(match.operand()), evaluate(match.pattern()), escape);
+    }
+
+    private static boolean meetsClock(Expression... operands) {
+        return ClockTimes.CALLED.includesAny(List.of(operands));
     }
 
     private Value choice(Expression.Case choice) {
