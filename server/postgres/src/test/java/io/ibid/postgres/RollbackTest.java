@@ -689,6 +689,42 @@ class RollbackTest extends BacklogFixture {
     }
 
     @Test
+    void a_write_without_effect_is_listed_although_its_document_was_evicted() throws Exception {
+        backUp(true);
+        write("UPDATE stock SET note = 'paid' WHERE _id = 1");
+        settle();
+        reopen(backup);
+        write("UPDATE stock SET note = 'old' WHERE _id = 1");
+        dql("EVICT FROM stock WHERE _id = 1");
+        sell(1, 1);
+
+        resync(Connector.Keep.POSTGRES);
+
+        assertStock("(1,99,paid)", "(2,100,old)", "(3,100,old)");
+        assertListed("{'id':1,'note':'old'}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_lost_insert_is_listed_although_another_one_has_taken_its_document(boolean isKeyReused) throws Exception {
+        connectInvoices();
+        postgres.snapshot();
+        dql("INSERT INTO invoices DOCUMENTS ({'_id': 1, 'name': 'Ann'})");
+        offline("INSERT INTO invoices DOCUMENTS ({'_id': 1, 'name': 'Bob'})");
+        settle();
+        rollBackPostgres();
+        if (isKeyReused) {
+            sql("INSERT INTO invoices (name) VALUES ('office')");
+        }
+        write();
+
+        resync(Connector.Keep.POSTGRES);
+
+        assertThat(dql("SELECT `values`.name AS name FROM connector_rejections"))
+                .containsExactlyInAnyOrder(json("{'name':'Ann'}"), json("{'name':'Bob'}"));
+    }
+
+    @Test
     void a_rejection_outlasts_a_restore_although_no_device_has_its_values() throws Exception {
         backUp(true);
         dql("UPDATE stock APPLY shelf INCREMENT BY -200 WHERE _id = 1");

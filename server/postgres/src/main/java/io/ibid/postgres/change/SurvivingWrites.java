@@ -1,5 +1,7 @@
 package io.ibid.postgres.change;
 
+import io.ibid.core.value.Path;
+import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
@@ -37,6 +39,18 @@ public final class SurvivingWrites {
                         && isConnector.test(slot.dot(last).actor())) {
                     writes.add(new FieldWrite(slots.key(i).path(), slot.dot(cell), null));
                 }
+            }
+        }
+        return writes;
+    }
+
+    /** Returns the inserts that are concurrent with a later one. */
+    public static List<FieldWrite> losingInserts(Document document) {
+        List<FieldWrite> writes = new ArrayList<>();
+        Slot inserts = document.slots().get(SlotKey.EXIST);
+        for (int i = 0; inserts != null && i < inserts.winner(); i++) {
+            if (inserts.cell(i).equals(Cell.EXISTS)) {
+                writes.add(new FieldWrite(Path.ROOT, inserts.dot(i), null));
             }
         }
         return writes;

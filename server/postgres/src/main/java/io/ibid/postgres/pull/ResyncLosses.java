@@ -1,5 +1,6 @@
 package io.ibid.postgres.pull;
 
+import io.ibid.core.value.Path;
 import io.ibid.core.crdt.CounterStarts;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.error.IbidException;
@@ -105,6 +106,7 @@ final class ResyncLosses {
             Record record = image.record(key);
             if (record != null && mayHaveLost(image, record)) {
                 List<FieldWrite> all = new ArrayList<>(session.ledger().survivingWrites(record));
+                all.addAll(losingInserts(record));
                 all.addAll(WriteNotes.read(session.feed().entries(), image, key));
                 writes.put(key, all);
             }
@@ -112,13 +114,30 @@ final class ResyncLosses {
         return writes;
     }
 
-    /** @param row with the pending events replayed on it */
-    RowConflict conflict(Image head, Record record, Value.@Nullable Struct row, Value.@Nullable Struct document) {
+    /** Two inserts of one sequence key mean two rows, so the one that has lost the merge is still a user's work. */
+    private List<FieldWrite> losingInserts(Record record) {
+        return table.hasSequenceKey() ? session.ledger().losingInserts(record) : List.of();
+    }
+
+    /**
+     * @param stored the row as PostgreSQL has it
+     * @param replayed that row with the pending events replayed on it
+     */
+    RowConflict conflict(
+            Image head,
+            Record record,
+            Value.@Nullable Struct stored,
+            Value.@Nullable Struct replayed,
+            Value.@Nullable Struct document) {
         DocumentKey key = record.key();
-        List<FieldWrite> all = session.ledger().survivingWrites(record);
-        List<FieldWrite> hidden = plan.kind() == CopyPlan.Kind.KEEP_POSTGRES && row != null && document != null
+        List<FieldWrite> all = new ArrayList<>(session.ledger().survivingWrites(record));
+        List<FieldWrite> hidden = plan.kind() == CopyPlan.Kind.KEEP_POSTGRES && replayed != null && document != null
                 ? hiddenWrites(head, key, all)
                 : List.of();
+        Value.Struct row = stored == null || replayed == null ? replayed : without(hidden, replayed, stored);
+        if (unconfirmed.eventsOf(head, key).anyMatch(event -> event.concurrentInsert() != null)) {
+            all.addAll(losingInserts(record));
+        }
         if (!plan.listsLosses() && document != null) {
             return new RowConflict(layout, row, document, hidden, isExact());
         }
@@ -175,6 +194,18 @@ final class ResyncLosses {
                     return pushed == null || !pushed.covers(write);
                 })
                 .toList();
+    }
+
+    /** A document that returns after its eviction replays as a whole, although the push will skip its hidden writes. */
+    private static Value.Struct without(List<FieldWrite> hidden, Value.Struct replayed, Value.Struct stored) {
+        Map<Path, Value> unchanged = new HashMap<>();
+        for (FieldWrite write : hidden) {
+            Value value = write.path().valueIn(stored);
+            if (!ColumnValues.areSame(value, write.path().valueIn(replayed))) {
+                unchanged.put(write.path(), value);
+            }
+        }
+        return Path.setAll(replayed, unchanged);
     }
 
     /** The removal of a field shares its dot with a write to that field. */

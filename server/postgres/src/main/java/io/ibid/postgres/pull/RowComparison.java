@@ -148,6 +148,7 @@ public final class RowComparison {
             RowConflict conflict = losses.conflict(
                     head,
                     record,
+                    row.fields(),
                     expected,
                     documentWins ? migrated(record, table, expected) : ConnectedDocuments.document(head, key));
             loss = documentWins

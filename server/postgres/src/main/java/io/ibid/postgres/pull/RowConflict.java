@@ -97,13 +97,15 @@ record RowConflict(
             return beforePending == null ? Outcome.NONE : withoutRow(withoutComputed(beforePending));
         }
         Value.Struct wanted = withUndelivered(row, document, path -> true);
+        if (isExact && layout.hasSequenceKey && hasUndeliveredRoot()) {
+            // The sequence has given the key to another row since. Pending events may have replaced all inserted values.
+            Value.Struct inserted = Objects.requireNonNullElse(beforePending, document);
+            return differs(row, assignedPaths(document).isEmpty() ? inserted : wanted)
+                    ? new Outcome(Reason.LOST_INSERT, null, withoutComputed(inserted))
+                    : Outcome.NONE;
+        }
         if (!differs(row, wanted)) {
             return Outcome.NONE;
-        }
-        if (isExact && layout.hasSequenceKey && hasUndeliveredRoot()) {
-            // The sequence has given the key to another row since.
-            return new Outcome(
-                    Reason.LOST_INSERT, null, withoutComputed(Objects.requireNonNullElse(beforePending, document)));
         }
         return isExact
                 ? new Outcome(Reason.LOST_UPDATE, row, wanted)

@@ -194,6 +194,13 @@ public final class PushLedger {
                 .toList();
     }
 
+    /** Returns the {@link SurvivingWrites#losingInserts} of others than the connector. */
+    public List<FieldWrite> losingInserts(Record record) {
+        return SurvivingWrites.losingInserts(record.document()).stream()
+                .filter(write -> !isOfConnector(write.dot().actor()))
+                .toList();
+    }
+
     /** Returns a function that gives the entry of each of these writes, or null if PostgreSQL has none. */
     public Entries lookUp(Connection sql, Map<DocumentKey, List<FieldWrite>> writes) throws SQLException {
         Set<UUID> keys = new HashSet<>();
