@@ -196,8 +196,7 @@ public final class Rules {
     public boolean needsEmptySet(String collection) {
         return namesSets(collection)
                 && conditions(collection).stream()
-                        .map(Condition::bySets)
-                        .allMatch(rule -> rule != null && rule.needsEmptySet());
+                        .allMatch(rule -> rule.bySets() != null && rule.bySets().needsEmptySet());
     }
 
     /** Returns how many values of sets the rules of the collection list. */

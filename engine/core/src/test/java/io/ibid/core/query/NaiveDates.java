@@ -71,7 +71,8 @@ final class NaiveDates {
         Date x = a instanceof Value.Text ? date(a) : null;
         Date y = b instanceof Value.Text ? date(b) : null;
         boolean isOrder = List.of("<", "<=", ">", ">=").contains(operator);
-        boolean isByTime = isOrder && x != null && y != null && !x.time.getOffset().equals(y.time.getOffset());
+        boolean isByTime =
+                isOrder && x != null && y != null && !x.time.getOffset().equals(y.time.getOffset());
         if (meetsClock && (operator.equals("+") || operator.equals("-"))) {
             NaiveFields.require(x == null && y == null && !lacksZone(a) && !lacksZone(b), "a number");
         } else if (meetsClock && (isOrder || operator.equals("=") || operator.equals("!="))) {
@@ -88,7 +89,8 @@ final class NaiveDates {
         for (Value a : values) {
             for (Value b : values) {
                 NaiveFields.require(
-                        operation("<", a, b, false).equals(NaiveOperators.operation("<", a, b)), "in the order of time");
+                        operation("<", a, b, false).equals(NaiveOperators.operation("<", a, b)),
+                        "in the order of time");
             }
         }
     }
@@ -98,7 +100,8 @@ final class NaiveDates {
     }
 
     private static boolean lacksZone(Value value) {
-        return value instanceof Value.Text(String text) && WITHOUT_ZONE.matcher(text).matches();
+        return value instanceof Value.Text(String text)
+                && WITHOUT_ZONE.matcher(text).matches();
     }
 
     private static Value milliseconds(@Nullable Date date, Value otherwise) {

@@ -1,6 +1,5 @@
 package io.ibid.core.query;
 
-import io.ibid.core.query.expression.ClockTimes;
 import static io.ibid.core.query.NaiveOperators.absent;
 import static io.ibid.core.query.NaiveOperators.and;
 import static io.ibid.core.query.NaiveOperators.arithmetic;
@@ -10,6 +9,7 @@ import static io.ibid.core.query.NaiveOperators.negated;
 import static io.ibid.core.query.NaiveOperators.not;
 import static io.ibid.core.query.NaiveOperators.operation;
 
+import io.ibid.core.query.expression.ClockTimes;
 import io.ibid.core.query.syntax.Expression;
 import io.ibid.core.query.syntax.Printer;
 import io.ibid.core.query.syntax.Trees;
@@ -119,9 +119,12 @@ final class NaiveEvaluator {
             case Expression.Subscript it -> element(evaluate(it.base()), it.index());
             case Expression.Negation it -> arithmetic("-", Value.of(0), evaluate(it.operand()), true);
             case Expression.Not it -> not(evaluate(it.operand()));
-            case Expression.Operation it -> 
+            case Expression.Operation it ->
                 NaiveDates.operation(
-                        it.operator().text(), evaluate(it.left()), evaluate(it.right()), meetsClock(it.left(), it.right()));
+                        it.operator().text(),
+                        evaluate(it.left()),
+                        evaluate(it.right()),
+                        meetsClock(it.left(), it.right()));
             case Expression.And it ->
                 it.operands().stream()
                         .map(this::evaluate)
@@ -165,7 +168,9 @@ final class NaiveEvaluator {
                 boolean meetsClock = meetsClock(it.operand(), it.low(), it.high());
                 yield negated(
                         it.negated(),
-                        and(NaiveDates.operation(">=", x, evaluate(it.low()), meetsClock), NaiveDates.operation("<=", x, evaluate(it.high()), meetsClock)));
+                        and(
+                                NaiveDates.operation(">=", x, evaluate(it.low()), meetsClock),
+                                NaiveDates.operation("<=", x, evaluate(it.high()), meetsClock)));
             }
             case Expression.Match it -> negated(it.negated(), match(it));
             case Expression.Case it -> choice(it);

@@ -1,13 +1,13 @@
 package io.ibid.postgres.change;
 
-import io.ibid.core.value.Path;
-import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Cell;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Slot;
+import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.store.image.FieldWrite;
+import io.ibid.core.value.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

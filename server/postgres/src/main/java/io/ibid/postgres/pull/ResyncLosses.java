@@ -1,6 +1,5 @@
 package io.ibid.postgres.pull;
 
-import io.ibid.core.value.Path;
 import io.ibid.core.crdt.CounterStarts;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.error.IbidException;
@@ -10,6 +9,7 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.change.ColumnValues;
 import io.ibid.postgres.change.ConnectorEvents;

@@ -98,7 +98,8 @@ record RowConflict(
         }
         Value.Struct wanted = withUndelivered(row, document, path -> true);
         if (isExact && layout.hasSequenceKey && hasUndeliveredRoot()) {
-            // The sequence has given the key to another row since. Pending events may have replaced all inserted values.
+            // The sequence has given the key to another row since. Pending events may have replaced all inserted
+            // values.
             Value.Struct inserted = Objects.requireNonNullElse(beforePending, document);
             return differs(row, assignedPaths(document).isEmpty() ? inserted : wanted)
                     ? new Outcome(Reason.LOST_INSERT, null, withoutComputed(inserted))

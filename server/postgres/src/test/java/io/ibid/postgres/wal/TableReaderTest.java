@@ -1,11 +1,11 @@
 package io.ibid.postgres.wal;
 
-import io.ibid.postgres.table.Column;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.postgres.table.Catalog;
+import io.ibid.postgres.table.Column;
 import io.ibid.postgres.table.ConnectorSettings;
 import io.ibid.postgres.table.RowImage;
 import io.ibid.postgres.table.Table;
