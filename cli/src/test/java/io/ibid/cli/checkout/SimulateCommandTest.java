@@ -74,7 +74,7 @@ class SimulateCommandTest {
     void the_trace_of_a_storm_tells_what_it_strikes_at() {
         assertThat(run("simulate", "--seed", "137", "--storm", "--trace")).isZero();
 
-        assertThat(out.toString()).containsPattern("strike +RESET after \\w+ of peer-");
+        assertThat(out.toString()).containsPattern("strike +[A-Z_]+ after [A-Z_]+ of peer-\\d+ to peer-\\d+");
     }
 
     @Test
