@@ -71,6 +71,7 @@ for (const name of runtimes) {
     await awaitUndelivered(till, 'otherUser');
     link.down();
     const restored = await startServer(t, { backup });
+    await restored.releaseHold();
     Object.assign(link, { port: restored.port }).up();
     assert.deepEqual(await until(() => photoHashOnServer(restored, 'ben', 'lost').catch(() => null)), lost);
 

@@ -131,6 +131,11 @@ export class Server {
     return runIbid([command, '--url', this.url, '--api-key', KEY], input);
   }
 
+  /** Lets a restored server accept logins again. */
+  releaseHold() {
+    return runIbid(['hold', 'release', '--url', this.url, '--api-key', KEY]);
+  }
+
   /** Calls the HTTP API as the operator, with POST if there is a body, and returns the bytes of the response. */
   async call(path, body) {
     const request = (this.ca ? https : http).request(this.url + path, {
