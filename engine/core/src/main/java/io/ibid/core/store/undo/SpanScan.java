@@ -23,7 +23,7 @@ import io.ibid.core.store.record.Names;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteReader;
-import java.util.Set;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -126,7 +126,7 @@ public final class SpanScan implements AutoCloseable {
     /** Returns whether the commit that {@link #next} has just read has changed a document of the collection. */
     public boolean hasJustChanged(String collection) {
         try (ChangeScan changes =
-                image.changes(new TreeSet<>(Set.of(collection)), image.head().commit() - 1, null)) {
+                image.changes(new TreeSet<>(List.of(collection)), image.head().commit() - 1, null)) {
             return changes.next() != null;
         }
     }
