@@ -134,7 +134,9 @@ final class ResyncLosses {
         List<FieldWrite> hidden = plan.kind() == CopyPlan.Kind.KEEP_POSTGRES && replayed != null && document != null
                 ? hiddenWrites(head, key, all)
                 : List.of();
-        Value.Struct row = stored == null || replayed == null ? replayed : without(hidden, replayed, stored);
+        Value.Struct row = stored != null && replayed != null && hasReturned(head, key)
+                ? without(hidden, replayed, stored)
+                : replayed;
         if (unconfirmed.eventsOf(head, key).anyMatch(event -> event.concurrentInsert() != null)) {
             all.addAll(losingInserts(record));
         }
@@ -194,6 +196,10 @@ final class ResyncLosses {
                     return pushed == null || !pushed.covers(write);
                 })
                 .toList();
+    }
+
+    private boolean hasReturned(Image head, DocumentKey key) {
+        return unconfirmed.eventsOf(head, key).skip(1).anyMatch(event -> event.before() == null);
     }
 
     /** A document that returns after its eviction replays as a whole, although the push will skip its hidden writes. */
