@@ -112,7 +112,6 @@ final class PythonTemplateTest {
         Command serve = Command.java(Main.class, "-XX:TieredStopAtLevel=1")
                 .arguments("serve", "--config=server.yaml", "--http", address, "--data", folder.resolve("server"))
                 .arguments("--archive", folder.resolve("archive"))
-                .arguments("--dev-token=PASTE_TOKEN")
                 .arguments("--auth-webhook=staff=http://127.0.0.1:"
                         + webhook.getAddress().getPort())
                 .in(app.folder());
