@@ -67,7 +67,7 @@ final class DataCheck {
         }
     }
 
-    /** A server does not report this, because some of its users may always be off duty. */
+    /** Only its own login counts, because some of a server's users may always be off duty. */
     private void checkOwnMemberships() {
         Rules read = facts.sync().ownPermissions().read();
         List<String> collections =

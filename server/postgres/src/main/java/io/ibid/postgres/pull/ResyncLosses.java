@@ -134,8 +134,8 @@ final class ResyncLosses {
         List<FieldWrite> hidden = plan.kind() == CopyPlan.Kind.KEEP_POSTGRES && replayed != null && document != null
                 ? hiddenWrites(head, key, all)
                 : List.of();
-        Value.Struct row = stored != null && replayed != null && hasReturned(head, key)
-                ? without(hidden, replayed, stored)
+        Value.Struct row = stored != null && replayed != null && hasPendingReinsert(head, key)
+                ? withoutWrites(hidden, replayed, stored)
                 : replayed;
         if (unconfirmed.eventsOf(head, key).anyMatch(event -> event.concurrentInsert() != null)) {
             all.addAll(losingInserts(record));
@@ -198,12 +198,12 @@ final class ResyncLosses {
                 .toList();
     }
 
-    private boolean hasReturned(Image head, DocumentKey key) {
+    private boolean hasPendingReinsert(Image head, DocumentKey key) {
         return unconfirmed.eventsOf(head, key).skip(1).anyMatch(event -> event.before() == null);
     }
 
     /** A document that returns after its eviction replays as a whole, although the push will skip its hidden writes. */
-    private static Value.Struct without(List<FieldWrite> hidden, Value.Struct replayed, Value.Struct stored) {
+    private static Value.Struct withoutWrites(List<FieldWrite> hidden, Value.Struct replayed, Value.Struct stored) {
         Map<Path, Value> unchanged = new HashMap<>();
         for (FieldWrite write : hidden) {
             Value value = write.path().valueIn(stored);
