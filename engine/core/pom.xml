@@ -37,6 +37,15 @@
     </resources>
     <plugins>
       <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
+      <!-- The tests of bad input throw millions of exceptions. On a thread of its own, a test does not pay for JUnit's frames in each of them. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <junit.jupiter.execution.timeout.thread.mode.default>separate_thread</junit.jupiter.execution.timeout.thread.mode.default>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
       <!-- Rewrites the classes for JDK 17, and fails if they use what it or Android's API 26 lacks. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
