@@ -1,5 +1,6 @@
 package io.ibid.core.store;
 
+import io.ibid.core.value.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.error.IbidException;
@@ -53,6 +54,7 @@ public final class SchemaOracleTest {
             "null",
             "'" + "long ".repeat(120) + "'");
     private static final String TOKEN = "{'id': '" + "A".repeat(43) + "', 'len': 1, 'metadata': {}}";
+    private static final List<Object> REFUSED = List.of("refused");
     private static final List<String> TESTS = List.of(
             "= ?",
             "!= ?",
@@ -173,7 +175,7 @@ public final class SchemaOracleTest {
         private int compare(Published state, List<String> queries, @Nullable List<List<String>> early) {
             int rows = 0;
             Target target = state.readOnlyTarget(own.store.settings.reading());
-            try (SearchedStore model = model(state, SchemaModel::isShown)) {
+            try (SearchedStore model = model(state, this::isVisible, SchemaModel::isShown)) {
                 for (int i = 0; i < queries.size(); i++) {
                     String text = queries.get(i);
                     List<String> expected = model.run(text.replace("$", "USE INDEX ''"), Value.NULL);
@@ -193,13 +195,32 @@ public final class SchemaOracleTest {
         }
 
         private void compareMutation(Published state) {
-            String text = filled(pick(List.of("DELETE FROM c", "EVICT FROM c", "UPDATE c SET s = 'tea'")) + " WHERE @");
-            try (SearchedStore model = model(state, document -> true)) {
+            String action = pick(List.of("DELETE FROM c", "EVICT FROM c", "UPDATE c SET s = 'tea'"));
+            String where = filled(" WHERE @");
+            try (SearchedStore model = model(state, this::isVisible, document -> true)) {
+                List<Object> expected = new ArrayList<>(outcomeOf(() -> model.run(action + where, Value.NULL)));
+                if (!action.startsWith("UPDATE") && !expected.equals(REFUSED)) {
+                    expected.addAll(hiddenHusks(state, where));
+                }
                 Transaction abandoned = own.store.store.head().transaction(own.store.settings);
-                assertThat(outcomeOf(() -> query(abandoned, text)))
-                        .as("%s", text)
-                        .containsExactlyInAnyOrderElementsOf(outcomeOf(() -> model.run(text, Value.NULL)));
+                assertThat(outcomeOf(() -> query(abandoned, action + where)))
+                        .as("%s", action + where)
+                        .containsExactlyInAnyOrderElementsOf(expected);
             }
+        }
+
+        /** DELETE and EVICT also remove the husks that their condition selects. */
+        private List<String> hiddenHusks(Published state, String where) {
+            Predicate<Record> isHiddenHusk = record -> record.isVisible(/* hideHusks= */ false) && !isVisible(record);
+            try (SearchedStore husks = model(state, isHiddenHusk, document -> true)) {
+                return husks.run("SELECT _id FROM c" + where, Value.NULL).stream()
+                        .map(row -> Json.write(((Value.Struct) Json.parse(row)).get("_id")))
+                        .toList();
+            }
+        }
+
+        private boolean isVisible(Record record) {
+            return record.isVisible(own.store.settings.reading().hideHusks());
         }
 
         /** The store must refuse a test for NULL exactly where the model does. */
@@ -208,17 +229,17 @@ public final class SchemaOracleTest {
                 return List.copyOf(mutation.get());
             } catch (QueryException refusal) {
                 assertThat(refusal).hasMessageContaining("a missing field is not NULL");
-                return List.of("refused");
+                return REFUSED;
             }
         }
 
-        private SearchedStore model(Published state, Predicate<Value.Struct> kept) {
+        private SearchedStore model(Published state, Predicate<Record> read, Predicate<Value.Struct> kept) {
             List<Value> documents = new ArrayList<>();
             try (RecordScan records = state.records("c")) {
                 for (Record record = records.next(); record != null; record = records.next()) {
                     Value.Struct seen = SchemaModel.seen(
                             record.id().value(), record.document().reading().root());
-                    if (record.isVisible(own.store.settings.reading().hideHusks()) && kept.test(seen)) {
+                    if (read.test(record) && kept.test(seen)) {
                         documents.add(seen);
                     }
                 }
