@@ -132,7 +132,7 @@ class ClusterRecoveryTest {
 
     @Test
     void a_single_server_takes_its_archive_into_a_cluster_where_a_term_without_it_is_a_gap() throws Exception {
-        String released = ReleasedBuild.V0_6_0.classPath(folder);
+        String released = ReleasedBuild.V0_6_0.classPath();
         List<Instant> times = new ArrayList<>();
         try (LocalCluster cluster = cluster("mixed")) {
             IbidProcess current = cluster.addServer(archive());

@@ -126,7 +126,7 @@ class MembershipProcessesTest {
                     "127.0.0.1:" + processes.addOutsider("reserved", "peer").port();
             IbidProcess recent = processes.startOutsider("recent", loggingInAt(server, "peer", "--listen=" + address));
             IbidProcess old = processes.addOutsider("old", loggingInAt(server, "peer", "--connect=" + address));
-            old.useBuild(ReleasedBuild.V0_6_0.classPath(folder));
+            old.useBuild(ReleasedBuild.V0_6_0.classPath());
             old.start();
             awaitJobs(old, "a");
             server.execute(assignOnly("b"));

@@ -27,7 +27,7 @@ class RollingUpgradeTest {
 
     @Test
     void a_rolling_upgrade_loses_nothing() throws Exception {
-        String released = ReleasedBuild.V0_6_0.classPath(folder);
+        String released = ReleasedBuild.V0_6_0.classPath();
         System.out.println("logging to " + folder);
         LocalKafka kafka = LocalKafka.start(folder.resolve("kafka"), 1);
         try (LocalCluster cluster =

@@ -45,7 +45,7 @@ class PostgresUpgradeTest {
 
     @Test
     void a_connector_of_0_6_0_continues_without_a_resync_or_a_new_setup() throws Exception {
-        classPath = ReleasedBuild.V0_6_0.classPath(folder);
+        classPath = ReleasedBuild.V0_6_0.classPath();
         Path data = folder.resolve("server");
         try (LocalPostgres postgres = Shop.startPostgres();
                 Fixture servers = new Fixture();
@@ -81,7 +81,7 @@ class PostgresUpgradeTest {
 
     @Test
     void a_connector_of_0_6_0_syncs_only_its_earlier_columns() throws Exception {
-        classPath = ReleasedBuild.V0_6_0.classPath(folder);
+        classPath = ReleasedBuild.V0_6_0.classPath();
         Path data = folder.resolve("server");
         try (LocalPostgres postgres = Shop.startPostgres();
                 Fixture servers = new Fixture();

@@ -33,9 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ReleasedPeersTest {
     private static final String CURRENT = Launched.CLASS_PATH;
 
-    @TempDir
-    static Path builds;
-
     /** How small peers link. */
     enum Link {
         TCP,
@@ -80,7 +77,7 @@ final class ReleasedPeersTest {
     }
 
     private static String released() throws Exception {
-        return ReleasedBuild.V0_6_0.classPath(builds);
+        return ReleasedBuild.V0_6_0.classPath();
     }
 
     /** The IP address of the node that starts next. */

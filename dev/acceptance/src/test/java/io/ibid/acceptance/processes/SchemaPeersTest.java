@@ -96,7 +96,7 @@ final class SchemaPeersTest {
     @Test
     @Tag("long")
     void a_peer_of_an_earlier_release_cannot_break_the_types() throws Exception {
-        run(ReleasedBuild.V0_6_0.classPath(folder), 12);
+        run(ReleasedBuild.V0_6_0.classPath(), 12);
     }
 
     @Test

@@ -41,7 +41,7 @@ final class SlowLinkPriorityTest {
 
     @Test
     void a_sender_of_the_last_release_needs_no_change() throws Exception {
-        assertOvertakes(ReleasedBuild.V0_6_0.classPath(folder));
+        assertOvertakes(ReleasedBuild.V0_6_0.classPath());
     }
 
     private void assertOvertakes(String senderBuild) throws Exception {

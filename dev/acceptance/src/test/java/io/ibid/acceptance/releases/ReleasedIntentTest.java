@@ -8,14 +8,12 @@ import io.ibid.simulation.intent.IntentFeature;
 import io.ibid.simulation.intent.IntentRun;
 import io.ibid.simulation.intent.ReleaseLoader;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
@@ -28,9 +26,9 @@ class ReleasedIntentTest {
     private static ReleaseLoader release;
 
     @BeforeAll
-    static void load(@TempDir Path folder) throws Exception {
+    static void load() throws Exception {
         SYNC_LOG.setLevel(Level.ERROR); // each broken link warns
-        release = new ReleaseLoader(ReleasedBuild.V0_6_0.classPath(folder));
+        release = new ReleaseLoader(ReleasedBuild.V0_6_0.classPath());
     }
 
     @AfterAll
