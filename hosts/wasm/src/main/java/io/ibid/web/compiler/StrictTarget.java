@@ -54,6 +54,7 @@ final class StrictTarget extends WasmGCTarget implements TeaVMWasmGCHost {
                 init.delete();
             }
         }
+        ArrayLiterals.keepOrder(program);
     }
 
     WasmModule module() {

@@ -8,6 +8,7 @@ import io.ibid.testkit.Programs;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -25,6 +26,44 @@ class WasmCompilerTest {
         public static int permits() {
             return new Semaphore(1).availablePermits();
         }
+    }
+
+    /** Lists the numbers of its calls in another order than it makes them. */
+    public static final class Counting {
+        private static int calls;
+
+        private Counting() {}
+
+        @JSExport
+        public static String afterAnotherElement() {
+            calls = 0;
+            String first = next(1);
+            return Arrays.asList(next(1), first).toString();
+        }
+
+        @JSExport
+        public static String reversed() {
+            calls = 0;
+            String first = next(1);
+            String second = next(1);
+            return Arrays.asList(second, first).toString();
+        }
+
+        /** The recursion keeps the compiler from inlining it. */
+        private static String next(int depth) {
+            return depth == 0 ? Integer.toString(++calls) : next(depth - 1);
+        }
+    }
+
+    @Test
+    void an_array_does_not_reorder_the_calls_before_it(@TempDir Path folder) throws Exception {
+        WasmCompiler.main(new String[] {Counting.class.getName(), folder.toString()});
+
+        assertThat(Command.of(Programs.requireNode(), "src/test/resources/parity/call.mjs", folder)
+                        .arguments("afterAnotherElement", "reversed")
+                        .output()
+                        .lines())
+                .containsExactly("[2, 1]", "[2, 1]");
     }
 
     @Test
