@@ -1,6 +1,5 @@
 package io.ibid.core.store;
 
-import io.ibid.core.value.Json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.error.IbidException;
@@ -17,6 +16,7 @@ import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.read.RecordScan;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +53,7 @@ public final class SchemaOracleTest {
             "null",
             "'" + "long ".repeat(120) + "'");
     private static final String TOKEN = "{'id': '" + "A".repeat(43) + "', 'len': 1, 'metadata': {}}";
-    private static final List<Object> REFUSED = List.of("refused");
+    private static final String MISSING_IS_NOT_NULL = "a missing field is not NULL";
     private static final List<String> TESTS = List.of(
             "= ?",
             "!= ?",
@@ -197,23 +196,31 @@ public final class SchemaOracleTest {
         private void compareMutation(Published state) {
             String action = pick(List.of("DELETE FROM c", "EVICT FROM c", "UPDATE c SET s = 'tea'"));
             String where = filled(" WHERE @");
+            Transaction abandoned = own.store.store.head().transaction(own.store.settings);
             try (SearchedStore model = model(state, this::isVisible, document -> true)) {
-                List<Object> expected = new ArrayList<>(outcomeOf(() -> model.run(action + where, Value.NULL)));
-                if (!action.startsWith("UPDATE") && !expected.equals(REFUSED)) {
-                    expected.addAll(hiddenHusks(state, where));
+                boolean mustRefuse =
+                        refusalOf(() -> model.run(action + where, Value.NULL)).contains(MISSING_IS_NOT_NULL);
+                List<String> changed = new ArrayList<>();
+                String refusal = refusalOf(() -> changed.addAll(query(abandoned, action + where)));
+                if (mustRefuse) {
+                    assertThat(refusal).as("%s", action + where).contains(MISSING_IS_NOT_NULL);
+                } else if (refusal.isEmpty()) {
+                    assertThat(changed)
+                            .as("%s", action + where)
+                            .containsExactlyInAnyOrderElementsOf(selected(state, action, where));
+                } else {
+                    // This guard also looks at the values that the schema hides, which the model lacks.
+                    assertThat(refusal).as("%s", action + where).contains("NOT IN", "this list excludes nothing");
                 }
-                Transaction abandoned = own.store.store.head().transaction(own.store.settings);
-                assertThat(outcomeOf(() -> query(abandoned, action + where)))
-                        .as("%s", action + where)
-                        .containsExactlyInAnyOrderElementsOf(expected);
             }
         }
 
-        /** DELETE and EVICT also remove the husks that their condition selects. */
-        private List<String> hiddenHusks(Published state, String where) {
-            Predicate<Record> isHiddenHusk = record -> record.isVisible(/* hideHusks= */ false) && !isVisible(record);
-            try (SearchedStore husks = model(state, isHiddenHusk, document -> true)) {
-                return husks.run("SELECT _id FROM c" + where, Value.NULL).stream()
+        /** DELETE and EVICT also find husks. */
+        private List<String> selected(Published state, String action, String where) {
+            Predicate<Record> isFound =
+                    action.startsWith("UPDATE") ? this::isVisible : record -> record.isVisible(/* hideHusks= */ false);
+            try (SearchedStore model = model(state, isFound, document -> true)) {
+                return model.run("SELECT _id FROM c" + where, Value.NULL).stream()
                         .map(row -> Json.write(((Value.Struct) Json.parse(row)).get("_id")))
                         .toList();
             }
@@ -223,13 +230,13 @@ public final class SchemaOracleTest {
             return record.isVisible(own.store.settings.reading().hideHusks());
         }
 
-        /** The store must refuse a test for NULL exactly where the model does. */
-        private static List<Object> outcomeOf(Supplier<List<?>> mutation) {
+        /** Returns an empty string if the mutation succeeds. */
+        private static String refusalOf(Runnable mutation) {
             try {
-                return List.copyOf(mutation.get());
+                mutation.run();
+                return "";
             } catch (QueryException refusal) {
-                assertThat(refusal).hasMessageContaining("a missing field is not NULL");
-                return REFUSED;
+                return refusal.getMessage();
             }
         }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.query.data.IndexShape.Kind;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.query.syntax.QueryException;
+import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.value.Json;
@@ -87,7 +89,7 @@ class SearchOracleTest {
         }
     }
 
-    private void write(SearchedStore in, Target target, int count) {
+    private void write(SearchedStore in, Transaction target, int count) {
         for (int i = 0; i < count; i++) {
             int number = random.nextInt(60);
             String id = number % 4 == 0 ? "" + number : "\"d" + number + "\"";
@@ -102,10 +104,17 @@ class SearchOracleTest {
                 }
             }
             String into = pick("c", "c", "c", "COLLECTION c (m REGISTER, tags REGISTER)");
-            in.run(
-                    target,
-                    "INSERT INTO " + into + " DOCUMENTS (:q) ON ID CONFLICT DO UPDATE",
-                    Json.parse(document + "}"));
+            target.savepoint();
+            try {
+                in.run(
+                        target,
+                        "INSERT INTO " + into + " DOCUMENTS (:q) ON ID CONFLICT DO UPDATE",
+                        Json.parse(document + "}"));
+            } catch (QueryException refusal) {
+                // An array that is written over a list becomes its elements.
+                assertThat(refusal).hasMessageContaining("needs a string _id");
+                target.rollbackToSavepoint();
+            }
         }
     }
 
@@ -231,16 +240,17 @@ class SearchOracleTest {
                 + " WHERE " + condition() + pick("", " ORDER BY _id LIMIT 2", " ORDER BY n, _id LIMIT 5");
         Value query = Value.of(query(1));
         List<List<String>> outcomes = new ArrayList<>();
-        for (String hint : List.of("", NO_INDEX)) {
-            here.store.transact(transaction -> {
+        // One transaction gives the new elements of a list the same keys both times.
+        here.store.transact(transaction -> {
+            for (String hint : List.of("", NO_INDEX)) {
                 transaction.savepoint();
                 List<String> outcome = here.run(transaction, statement.replace("$", hint), query);
                 outcome.sort(null);
                 outcome.addAll(here.run(transaction, "SELECT * FROM c", query));
                 outcomes.add(outcome);
                 transaction.rollbackToSavepoint();
-            });
-        }
+            }
+        });
         assertThat(outcomes.getFirst())
                 .as("seed " + seed + ": " + statement + " with " + query)
                 .isEqualTo(outcomes.getLast());
