@@ -24,7 +24,8 @@ public enum ReleasedBuild {
 
     /** Builds the release from the repository's history, once for all tests and runs. */
     public synchronized String classPath() throws Exception {
-        Path checkout = Files.createDirectories(Path.of("target/releases", commit).toAbsolutePath());
+        Path checkout =
+                Files.createDirectories(Path.of("target/releases", commit).toAbsolutePath());
         Path runs = checkout.resolve(".ibid/run");
         try (FileChannel file = FileChannel.open(Path.of(checkout + ".lock"), CREATE, WRITE);
                 FileLock lock = file.lock()) { // several JVMs share the tests
