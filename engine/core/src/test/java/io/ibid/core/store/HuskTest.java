@@ -72,6 +72,15 @@ class HuskTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"DELETE", "EVICT"})
+    void a_checked_removal_finds_the_husk_through_a_search_index(String removal) {
+        here.index("words", IndexShape.Kind.FULLTEXT, "note");
+        assertThat(run(here, removal + " FROM c WHERE NOT (NOT MATCH(note, 'b'))"))
+                .containsExactlyInAnyOrder("1", "2");
+        assertThat(husks()).isEmpty();
+    }
+
     @Test
     void the_directive_shows_the_edit() {
         assertThat(husks()).containsExactly("{\"_id\":1,\"note\":\"b\"}");

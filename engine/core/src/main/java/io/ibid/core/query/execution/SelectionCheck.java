@@ -93,11 +93,15 @@ final class SelectionCheck implements Cursor {
         rows.close();
     }
 
-    /** Puts the current row's document into the scope. An index may have decided the condition without reading it. */
+    /**
+     * Puts the current row's document, or the husk that a removal has selected, into the scope. An index may have
+     * decided the condition without reading it.
+     */
     private Row fetchCurrent() {
         Row row = execution.current();
-        Row document =
-                selected.system() ? null : source.find(selected.collection(), row.documentId(), selected.typing());
+        Row document = selected.system()
+                ? null
+                : source.withHusks().find(selected.collection(), row.documentId(), selected.typing());
         if (document != null) {
             scope.rows[0] = document;
         }
