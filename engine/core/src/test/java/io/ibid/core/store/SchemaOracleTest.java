@@ -198,19 +198,20 @@ public final class SchemaOracleTest {
             String where = filled(" WHERE @");
             Transaction abandoned = own.store.store.head().transaction(own.store.settings);
             try (SearchedStore model = model(state, this::isVisible, document -> true)) {
-                boolean mustRefuse =
-                        refusalOf(() -> model.run(action + where, Value.NULL)).contains(MISSING_IS_NOT_NULL);
+                String expected = refusalOf(() -> model.run(action + where, Value.NULL));
                 List<String> changed = new ArrayList<>();
                 String refusal = refusalOf(() -> changed.addAll(query(abandoned, action + where)));
-                if (mustRefuse) {
+                if (expected.contains(MISSING_IS_NOT_NULL)) {
                     assertThat(refusal).as("%s", action + where).contains(MISSING_IS_NOT_NULL);
                 } else if (refusal.isEmpty()) {
                     assertThat(changed)
                             .as("%s", action + where)
                             .containsExactlyInAnyOrderElementsOf(selected(state, action, where));
                 } else {
-                    // This guard also looks at the values that the schema hides, which the model lacks.
-                    assertThat(refusal).as("%s", action + where).contains("NOT IN", "this list excludes nothing");
+                    // The model refuses more lists, because a value that the schema hides can satisfy this guard.
+                    assertThat(List.of(refusal, expected))
+                            .as("%s", action + where)
+                            .allMatch(message -> message.contains("this list excludes nothing"));
                 }
             }
         }
