@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime;
 
+import io.ibid.runtime.login.MirroredLoginStore;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Env;
@@ -92,7 +93,9 @@ final class JvmHost implements EngineHost {
 
     @Override
     public LoginHost logins() {
-        return transport.loginHost(new LoginFile(directory.path().resolve("ditto_auth/logins"), directory.cipher()));
+        return transport.loginHost(new MirroredLoginStore(
+                new LoginFile(directory.path().resolve("ditto_auth/logins"), directory.cipher()),
+                new LoginFile(directory.path().resolve("ditto_auth/logins.copy"), directory.cipher())));
     }
 
     @Override

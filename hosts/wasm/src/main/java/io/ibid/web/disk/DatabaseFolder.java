@@ -1,5 +1,6 @@
 package io.ibid.web.disk;
 
+import io.ibid.runtime.login.MirroredLoginStore;
 import io.ibid.core.attachment.store.Erasure;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Blobs;
@@ -28,6 +29,7 @@ public final class DatabaseFolder implements AutoCloseable {
     private static final Logger LOG = Logs.of(DatabaseFolder.class);
 
     static final String LOGINS = "logins";
+    static final String LOGINS_COPY = "logins.copy";
 
     static final long MEMTABLE_BYTES = 4 << 20;
 
@@ -137,7 +139,9 @@ public final class DatabaseFolder implements AutoCloseable {
     }
 
     public LoginStore logins() {
-        return new VolumeLogins(new SmallFile(volume, LOGINS, cipher));
+        return new MirroredLoginStore(
+                new VolumeLogins(new SmallFile(volume, LOGINS, cipher)),
+                new VolumeLogins(new SmallFile(volume, LOGINS_COPY, cipher)));
     }
 
     public LoginStore lastLogout() {

@@ -59,6 +59,7 @@ final class FolderKeys {
         } else if (stored == null) {
             volume.noteDamage("the device key was damaged, so this device has a new one, and must log in again");
             volume.delete(DatabaseFolder.LOGINS);
+            volume.delete(DatabaseFolder.LOGINS_COPY);
             deviceKeyCopies.replace(sealedDeviceKey);
             volume.commit();
         }

@@ -19,7 +19,7 @@ record VolumeLogins(SmallFile file) implements LoginStore {
             }
             return content;
         } catch (IOException e) {
-            LOG.warn("Cannot read the part {} of {}; a new login may be needed: {}", file.name(), this, e.getMessage());
+            LOG.warn("Cannot read the part {} of {}: {}", file.name(), this, e.getMessage());
             return null;
         }
     }

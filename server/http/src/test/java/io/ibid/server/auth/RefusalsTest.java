@@ -304,11 +304,19 @@ final class RefusalsTest {
     }
 
     @Test
+    void writes_go_on_when_one_file_of_the_saved_login_is_damaged() throws IOException {
+        app.close();
+        Files.writeString(folder.resolve(ShopFixture.TILL).resolve("ditto_auth/logins"), "{");
+        restart(folder);
+        run("UPDATE jobs SET price = 1 WHERE _id = 1");
+        assertThat(run("SELECT price FROM jobs WHERE _id = 1")).isEqualTo("[{price:1}]");
+    }
+
+    @Test
     void writes_fail_when_the_saved_login_is_gone() throws IOException {
         app.close();
-        try (Stream<Path> files = Files.walk(folder.resolve(ShopFixture.TILL))) {
-            Files.delete(files.filter(file -> file.endsWith("logins")).findAny().orElseThrow());
-        }
+        Files.delete(folder.resolve(ShopFixture.TILL).resolve("ditto_auth/logins"));
+        Files.delete(folder.resolve(ShopFixture.TILL).resolve("ditto_auth/logins.copy"));
         restart(folder);
         assertDenied("UPDATE jobs SET price = 1 WHERE _id = 1");
     }

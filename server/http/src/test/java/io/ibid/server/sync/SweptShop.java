@@ -1,5 +1,6 @@
 package io.ibid.server.sync;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
@@ -221,9 +222,19 @@ final class SweptShop {
      * it has lost work.
      */
     boolean verify() {
+        boolean hasLogin = Files.exists(till().resolve("ditto_auth"));
+        String insert = "INSERT INTO orders DOCUMENTS ({'_id': 'afterwards'})";
         try (RealServer server = serve();
                 Ditto ditto = open()) {
-            ditto.store.execute("INSERT INTO orders DOCUMENTS ({'_id': 'afterwards'})");
+            if (!hasLogin) {
+                // The till cannot know who is using it, as after a logout.
+                assertThatThrownBy(() -> ditto.store.execute(insert)).hasMessageContaining("Log in first");
+                ditto.getAuth()
+                        .login("token", DittoAuthenticationProvider.development())
+                        .toCompletableFuture()
+                        .join();
+            }
+            ditto.store.execute(insert);
             sync(ditto, server);
             Map<String, Value> found = orders(server);
             assertThat(found).containsKey("afterwards");

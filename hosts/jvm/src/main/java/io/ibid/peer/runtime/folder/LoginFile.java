@@ -26,7 +26,7 @@ public record LoginFile(Path file, DataCipher cipher) implements LoginStore {
         try {
             return SealedFile.readWhole(cipher, file);
         } catch (IOException e) {
-            LOG.warn("Cannot read the saved login in {}; a new login is needed: {}", file, e.getMessage());
+            LOG.warn("Cannot read the saved login in {}: {}", file, e.getMessage());
             return null;
         }
     }

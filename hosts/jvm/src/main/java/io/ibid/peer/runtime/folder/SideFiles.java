@@ -36,7 +36,7 @@ public record SideFiles(Path folder, DataCipher cipher) {
 
     /** The names that Ibid writes. A user's own files in these folders are not sealed. */
     private static final Pattern SEALED =
-            Pattern.compile("device_key(\\.pub|\\.copy)?|logins|http_api_key|certificate_authority\\.pem"
+            Pattern.compile("device_key(\\.pub|\\.copy)?|logins(\\.copy)?|http_api_key|certificate_authority\\.pem"
                     + "|(neighbours|small_peer_info)\\.json|ibid.*\\.log(\\.gz)?|audit.*\\.jsonl");
 
     /** The names of temporary files that a killed process may have left. */

@@ -1,0 +1,57 @@
+package io.ibid.runtime.login;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.platform.Crc32c;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Stores the logins twice, because a device without them refuses to write until it reaches its server. Only the copy
+ * ends with a checksum, so an intact copy decides. It is changed last, which commits the change.
+ */
+public record MirroredLoginStore(LoginStore original, LoginStore copy) implements LoginStore {
+    private static final Logger LOG = Logs.of(MirroredLoginStore.class);
+
+    @Override
+    public byte @Nullable [] read() {
+        byte[] stored = copy.read();
+        if (stored == null) {
+            return original.read();
+        }
+        if (stored.length >= Integer.BYTES) {
+            ByteReader in = new ByteReader(stored);
+            byte[] content = in.bytes(stored.length - Integer.BYTES);
+            if (in.fixed32() == checksum(content)) {
+                return content;
+            }
+        }
+        LOG.warn("The copy of the saved logins in {} is damaged, so the original is used", copy);
+        return original.read();
+    }
+
+    @Override
+    public void write(byte[] content) throws IOException {
+        original.write(content);
+        copy.write(new ByteWriter().bytes(content).fixed32(checksum(content)).toByteArray());
+    }
+
+    @Override
+    public void delete() throws IOException {
+        original.delete();
+        copy.delete();
+    }
+
+    private static int checksum(byte[] content) {
+        Crc32c crc = new Crc32c();
+        crc.update(content);
+        return (int) crc.getValue();
+    }
+
+    @Override
+    public String toString() {
+        return original.toString();
+    }
+}
