@@ -9,8 +9,6 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /** The command line of a release. */
 public enum ReleasedBuild {
@@ -26,19 +24,17 @@ public enum ReleasedBuild {
     public synchronized String classPath() throws Exception {
         Path checkout =
                 Files.createDirectories(Path.of("target/releases", commit).toAbsolutePath());
-        Path runs = checkout.resolve(".ibid/run");
+        // The launcher writes this file last. Its second line names the folder of the jars and their class path.
+        Path current = checkout.resolve(".ibid/current");
         try (FileChannel file = FileChannel.open(Path.of(checkout + ".lock"), CREATE, WRITE);
                 FileLock lock = file.lock()) { // several JVMs share the tests
-            if (lock.isValid() && !Files.exists(runs)) {
+            if (lock.isValid() && !Files.exists(current)) {
                 build(checkout);
             }
         }
-        // The launcher stores the command line's class path beside the jars.
-        try (Stream<Path> builds = Files.list(runs)) {
-            return Files.readString(
-                            builds.max(Comparator.naturalOrder()).orElseThrow().resolve("classpath"))
-                    .strip();
-        }
+        Path jars =
+                checkout.resolve(".ibid/run").resolve(Files.readAllLines(current).get(1));
+        return Files.readString(jars.resolve("classpath")).strip();
     }
 
     private void build(Path checkout) throws Exception {

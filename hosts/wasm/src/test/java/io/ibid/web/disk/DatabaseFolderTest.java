@@ -255,6 +255,19 @@ class DatabaseFolderTest {
     }
 
     @Test
+    void eitherCopyOfTheLoginsSuffices() throws IOException {
+        open(files, null, host).logins().write(bytes("ann"));
+        for (String name : List.of(DatabaseFolder.LOGINS, DatabaseFolder.LOGINS_COPY)) {
+            ModelFiles damaged = files.afterKill();
+            int page = new Volume(files.afterKill(), () -> {}).open(name).inode.pages[0];
+            damaged.file(HostFiles.PAGES).cached[page * Pages.BYTES] ^= 4;
+
+            assertThat(open(damaged.afterKill(), null, new TestLoop()).logins().read())
+                    .isEqualTo(bytes("ann"));
+        }
+    }
+
+    @Test
     void eitherCopyOfTheCatalogSuffices() {
         try (DatabaseFolder folder = open(files, null, host)) {
             put(folder.durable(), "k", "value");
