@@ -97,6 +97,12 @@ class LinkTest(TestCase):
         assert repair_links(self.root / "api") == ["api/dart/a.html: the link gone.html leads to no file"]
         assert (self.root / "api/rust/a.html").read_text() == '<a href="class/index.html#a">folder</a> <a >gone</a>'
 
+    def test_a_link_in_a_sidebar_starts_at_the_root_of_its_reference(self) -> None:
+        sidebar = "api/dart/ibid/a-sidebar.html"
+        self.read({"docs/README.md": "", "api/dart/ibid/index.html": "", sidebar: '<a href="ibid&#47;">a</a>'})
+        assert repair_links(self.root / "api") == []
+        assert (self.root / sidebar).read_text() == '<a href="ibid/index.html">a</a>'
+
     def test_only_a_built_reference_is_linked(self) -> None:
         self.read({"docs/README.md": "[a](reference/api.md)", "docs/reference/api.md": "`api/java/` `api/go/`"})
         assert "api/java/index.html" in self.written("reference/api.md")
