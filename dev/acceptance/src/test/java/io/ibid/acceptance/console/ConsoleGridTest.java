@@ -219,7 +219,7 @@ class ConsoleGridTest {
         assertThat(data.cell(0, "area").getRect().width).isEqualTo(width + 76);
         assertThat(headers()).containsExactly("_id", "name", "area");
         browser.resize(390, 800);
-        browser.press("Columns");
+        browser.press("Columns 1 hidden");
         browser.screenshot("grid-columns-narrow");
         browser.press("Reset the columns");
         browser.await("all columns", () -> headers().contains("note"));

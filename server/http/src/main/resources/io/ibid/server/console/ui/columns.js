@@ -125,9 +125,10 @@ export function ColumnsMenu({ names, layout }) {
     { label: 'Reset the columns', icon: 'refresh', disabled: layout.hidden.size + layout.widths.size === 0, onSelect: layout.reset },
     ...names.map((name) => ({ label: name || '""', isChecked: !layout.hidden.has(name), onSelect: () => layout.toggle(name) })),
   ];
+  const note = hiddenCount > 0 ? ` ${hiddenCount} hidden` : '';
   return html`
-    <${Menu} upwards kind="ghost" small icon="columns" label="Columns" items=${items}>
-      <span class="wide-only">Columns</span>${hiddenCount > 0 && html`<span class="columns-hidden">${hiddenCount} hidden</span>`}
+    <${Menu} upwards kind="ghost" small icon="columns" label=${`Columns${note}`} items=${items}>
+      <span class="wide-only">Columns</span>${note && html`<span class="columns-hidden">${note}</span>`}
     <//>
   `;
 }
