@@ -10,7 +10,7 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The command line of a release. */
+/** The command line and the simulator of a release. */
 public enum ReleasedBuild {
     V0_6_0("1c14604e6");
 
@@ -43,7 +43,7 @@ public enum ReleasedBuild {
                 .run();
         assumeTrue(export.code() == 0, "the repository lacks the commit " + commit + ": " + export.output());
         Command.of("tar", "-xf", archive, "-C", checkout).output();
-        Command.of(checkout.resolve("ibid"), "classpath")
+        Command.of(checkout.resolve("ibid"), "help", "simulate") // builds the simulator too
                 .with("JAVA_HOME", Command.JDK)
                 .output();
     }
