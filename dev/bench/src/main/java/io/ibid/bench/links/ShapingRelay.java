@@ -1,5 +1,7 @@
 package io.ibid.bench.links;
 
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -146,6 +148,8 @@ public final class ShapingRelay implements AutoCloseable {
 
         void forward(Socket from, Socket to, Direction direction) {
             byte[] buffer = new byte[PIECE_BYTES_MAX];
+            // If this thread pauses while it schedules a delivery, the next one overtakes it. The queue keeps the order.
+            Queue<byte[]> inFlight = new ConcurrentLinkedQueue<>();
             try {
                 to.setTcpNoDelay(true);
                 InputStream in = from.getInputStream();
@@ -156,8 +160,9 @@ public final class ShapingRelay implements AutoCloseable {
                     byte[] piece = Arrays.copyOf(buffer, Math.max(count, 0));
                     long delayNs = MILLISECONDS.toNanos(shape.delayMs());
                     long leftAtNs = direction.reserve(piece.length);
+                    inFlight.add(piece);
                     var unused = direction.deliveries.schedule(
-                            () -> deliver(piece, to), leftAtNs + delayNs - System.nanoTime(), NANOSECONDS);
+                            () -> deliver(inFlight.remove(), to), leftAtNs + delayNs - System.nanoTime(), NANOSECONDS);
                     NANOSECONDS.sleep(leftAtNs - delayNs / 2 - System.nanoTime());
                 }
             } catch (IOException | InterruptedException | RejectedExecutionException broken) {
