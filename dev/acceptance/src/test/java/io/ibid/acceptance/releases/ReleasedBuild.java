@@ -32,8 +32,8 @@ public enum ReleasedBuild {
                 build(checkout);
             }
         }
-        Path jars =
-                checkout.resolve(".ibid/run").resolve(Files.readAllLines(current).get(1));
+        Path jars = checkout.resolve(".ibid/run")
+                .resolve(Files.readAllLines(current).get(1));
         return Files.readString(jars.resolve("classpath")).strip();
     }
 

@@ -1,7 +1,5 @@
 package io.ibid.bench.links;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -13,8 +11,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Arrays;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -148,7 +148,8 @@ public final class ShapingRelay implements AutoCloseable {
 
         void forward(Socket from, Socket to, Direction direction) {
             byte[] buffer = new byte[PIECE_BYTES_MAX];
-            // If this thread pauses while it schedules a delivery, the next one overtakes it. The queue keeps the order.
+            // If this thread pauses while it schedules a delivery, the next one overtakes it. The queue keeps the
+            // order.
             Queue<byte[]> inFlight = new ConcurrentLinkedQueue<>();
             try {
                 to.setTcpNoDelay(true);

@@ -1,6 +1,5 @@
 package io.ibid.peer.runtime;
 
-import io.ibid.runtime.login.MirroredLoginStore;
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Env;
@@ -24,6 +23,7 @@ import io.ibid.runtime.device.LogUploads;
 import io.ibid.runtime.device.Machine;
 import io.ibid.runtime.device.MetadataStore;
 import io.ibid.runtime.login.LoginHost;
+import io.ibid.runtime.login.MirroredLoginStore;
 import io.ibid.runtime.statement.Caller;
 import io.ibid.runtime.sync.SyncState;
 import java.util.concurrent.Executor;

@@ -1,6 +1,5 @@
 package io.ibid.web.disk;
 
-import io.ibid.runtime.login.MirroredLoginStore;
 import io.ibid.core.attachment.store.Erasure;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Blobs;
@@ -18,6 +17,7 @@ import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.runtime.encryption.DataCipher;
 import io.ibid.runtime.encryption.SealedBlobs;
 import io.ibid.runtime.login.LoginStore;
+import io.ibid.runtime.login.MirroredLoginStore;
 import io.ibid.web.engine.Loop;
 import java.io.IOException;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.ibid.server.sync;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.Ditto;
 import io.ibid.DittoAttachment;
