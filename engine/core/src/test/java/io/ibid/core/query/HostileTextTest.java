@@ -191,7 +191,14 @@ class HostileTextTest {
             }
             Value.Struct arguments = builder.build();
             Dql dql = new Dql().with("d", "[{\"_id\":\"kept\"}]").with("c", "[{\"_id\":\"1\",\"a\":\"x\"}]");
-            assertThat(plan(dql, text, arguments)).as(text).isEqualTo(plan(dql, text, OracleStore.ARGUMENTS));
+            List<String> expected;
+            try {
+                expected = plan(dql, text, OracleStore.ARGUMENTS);
+            } catch (IbidException trap) { // a mutation must not compare type() with another text
+                assertThat(trap).as(text).hasMessageContaining("type() never returns");
+                continue;
+            }
+            assertThat(plan(dql, text, arguments)).as(text).isEqualTo(expected);
             Statement statement = Statement.prepare(text, StatementOptions.FLEXIBLE);
             try (Result result = statement.execute((Target) dql.store, arguments, new Budget())) {
                 result.rest();
