@@ -12,14 +12,14 @@ import org.slf4j.Logger;
  * Stores the logins twice, because a device without them refuses to write until it reaches its server. Only the copy
  * ends with a checksum, so an intact copy decides. It is changed last, which commits the change.
  */
-public record MirroredLoginStore(LoginStore original, LoginStore copy) implements LoginStore {
+public record MirroredLoginStore(LoginStore primary, LoginStore copy) implements LoginStore {
     private static final Logger LOG = Logs.of(MirroredLoginStore.class);
 
     @Override
     public byte @Nullable [] read() {
         byte[] stored = copy.read();
         if (stored == null) {
-            return original.read();
+            return primary.read();
         }
         if (stored.length >= Integer.BYTES) {
             ByteReader in = new ByteReader(stored);
@@ -28,19 +28,19 @@ public record MirroredLoginStore(LoginStore original, LoginStore copy) implement
                 return content;
             }
         }
-        LOG.warn("The copy of the saved logins in {} is damaged, so the original is used", copy);
-        return original.read();
+        LOG.warn("The logins in {} fail their checksum, so the primary file is read", copy);
+        return primary.read();
     }
 
     @Override
     public void write(byte[] content) throws IOException {
-        original.write(content);
+        primary.write(content);
         copy.write(new ByteWriter().bytes(content).fixed32(checksum(content)).toByteArray());
     }
 
     @Override
     public void delete() throws IOException {
-        original.delete();
+        primary.delete();
         copy.delete();
     }
 
@@ -52,6 +52,6 @@ public record MirroredLoginStore(LoginStore original, LoginStore copy) implement
 
     @Override
     public String toString() {
-        return original.toString();
+        return primary.toString();
     }
 }

@@ -37,9 +37,9 @@ class MirroredLoginStoreTest {
         }
     }
 
-    private final MemoryStore original = new MemoryStore();
+    private final MemoryStore primary = new MemoryStore();
     private final MemoryStore copy = new MemoryStore();
-    private final LoginStore store = new MirroredLoginStore(original, copy);
+    private final LoginStore store = new MirroredLoginStore(primary, copy);
 
     @BeforeEach
     void logIn() throws IOException {
@@ -48,7 +48,7 @@ class MirroredLoginStoreTest {
 
     @Test
     void any_damage_to_one_file_changes_nothing() {
-        for (MemoryStore file : List.of(original, copy)) {
+        for (MemoryStore file : List.of(primary, copy)) {
             byte[] intact = file.content;
             for (int at = 0; at < intact.length; at++) {
                 file.content = Arrays.copyOf(intact, at);
@@ -65,7 +65,7 @@ class MirroredLoginStoreTest {
 
     @Test
     void a_write_that_fails_at_either_file_leaves_the_earlier_logins() {
-        for (MemoryStore file : List.of(original, copy)) {
+        for (MemoryStore file : List.of(primary, copy)) {
             file.isFull = true;
             assertThatIOException().isThrownBy(() -> store.write(BEN));
             assertThat(store.read()).isEqualTo(ANN);
@@ -76,11 +76,11 @@ class MirroredLoginStoreTest {
     @Test
     void no_file_keeps_a_former_user() throws IOException {
         store.write(BEN);
-        assertThat(List.of(original, copy))
+        assertThat(List.of(primary, copy))
                 .allSatisfy(file -> assertThat(file.content).startsWith(BEN));
 
         store.delete();
-        assertThat(original.content).isNull();
+        assertThat(primary.content).isNull();
         assertThat(copy.content).isNull();
     }
 }
