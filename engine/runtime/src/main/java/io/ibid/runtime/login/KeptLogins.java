@@ -61,13 +61,25 @@ public final class KeptLogins {
 
     private boolean isClosed;
 
-    /** Reads the store on the calling thread. */
+    /** Reads and repairs the store on the calling thread. */
     public KeptLogins(LoginStore store, LoginCredential.Reader reader, Offload offload, Clock clock, Timers timers) {
         this.store = store;
         this.offload = offload;
         this.timers = timers;
-        this.saved = decode(store.read(), reader, clock);
+        byte[] content = store.read();
+        this.saved = decode(content, reader, clock);
         this.present = saved;
+        if (content != null && !(all().isEmpty() && remembered().isEmpty())) {
+            repair(content);
+        }
+    }
+
+    private void repair(byte[] content) {
+        try {
+            store.repair(content);
+        } catch (IOException e) {
+            log.warn("Cannot repair the saved logins in {}, so only one file holds them: {}", store, e.getMessage());
+        }
     }
 
     /** Returns the logins by the URLs of their servers. The map never changes. */

@@ -15,6 +15,9 @@ public interface LoginStore {
     /** Replaces the stored bytes. */
     void write(byte[] content) throws IOException;
 
+    /** Rewrites a redundant file that is lost or damaged. The content is what {@link #read} has returned. */
+    default void repair(byte[] content) throws IOException {}
+
     /** Removes all logins, which needs no free space. */
     void delete() throws IOException;
 }

@@ -5,6 +5,7 @@ import io.ibid.core.platform.Crc32c;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.io.IOException;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -35,13 +36,28 @@ public record MirroredLoginStore(LoginStore primary, LoginStore copy) implements
     @Override
     public void write(byte[] content) throws IOException {
         primary.write(content);
-        copy.write(new ByteWriter().bytes(content).fixed32(checksum(content)).toByteArray());
+        copy.write(withChecksum(content));
+    }
+
+    @Override
+    public void repair(byte[] content) throws IOException {
+        if (!Arrays.equals(primary.read(), content)) {
+            primary.write(content);
+        }
+        byte[] checked = withChecksum(content);
+        if (!Arrays.equals(copy.read(), checked)) {
+            copy.write(checked);
+        }
     }
 
     @Override
     public void delete() throws IOException {
         primary.delete();
         copy.delete();
+    }
+
+    private static byte[] withChecksum(byte[] content) {
+        return new ByteWriter().bytes(content).fixed32(checksum(content)).toByteArray();
     }
 
     private static int checksum(byte[] content) {

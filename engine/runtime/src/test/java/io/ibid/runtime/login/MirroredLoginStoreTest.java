@@ -3,6 +3,7 @@ package io.ibid.runtime.login;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import java.io.IOException;
 import java.util.Arrays;
@@ -71,6 +72,25 @@ class MirroredLoginStoreTest {
             assertThat(store.read()).isEqualTo(ANN);
             file.isFull = false;
         }
+    }
+
+    @Test
+    void a_repair_restores_either_file() throws IOException {
+        for (MemoryStore file : List.of(primary, copy)) {
+            byte[] intact = file.content;
+            for (byte[] damaged : Arrays.asList(null, BEN)) {
+                file.content = damaged;
+                store.repair(store.read());
+                assertThat(file.content).isEqualTo(intact);
+            }
+        }
+    }
+
+    @Test
+    void a_repair_of_intact_files_writes_nothing() {
+        primary.isFull = true;
+        copy.isFull = true;
+        assertThatNoException().isThrownBy(() -> store.repair(store.read()));
     }
 
     @Test

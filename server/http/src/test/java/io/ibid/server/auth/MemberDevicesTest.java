@@ -24,10 +24,8 @@ import io.ibid.server.backup.BackupFile;
 import io.ibid.server.backup.Restore;
 import io.ibid.testkit.LogLines;
 import io.ibid.testkit.Wait;
-import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -36,7 +34,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -233,10 +230,10 @@ final class MemberDevicesTest {
     @Test
     void a_login_that_an_earlier_release_has_saved_follows_after_its_next_exchange() throws Exception {
         device.close();
-        Value.Struct logins = (Value.Struct) Json.parse(Files.readString(savedLogins()));
-        Files.writeString(
-                savedLogins(),
-                Json.write(logins.with(logins.name(0), ((Value.Struct) logins.value(0)).with("sets", Value.NULL))));
+        ShopFixture.editLogins(folder, saved -> {
+            Value.Struct logins = (Value.Struct) Json.parse(saved);
+            return Json.write(logins.with(logins.name(0), ((Value.Struct) logins.value(0)).with("sets", Value.NULL)));
+        });
         openDevice();
         rows(device, "UPDATE jobs SET note = 'done'");
         awaitNotes(1);
@@ -246,14 +243,6 @@ final class MemberDevicesTest {
 
         awaitJobs(device, "a", "b");
         assertThat(webhook.logins()).isOne();
-    }
-
-    private Path savedLogins() throws IOException {
-        try (Stream<Path> files = Files.walk(folder.resolve(ShopFixture.TILL))) {
-            return files.filter(file -> file.getFileName().toString().startsWith("login"))
-                    .findFirst()
-                    .orElseThrow();
-        }
     }
 
     @Test
@@ -427,11 +416,10 @@ final class MemberDevicesTest {
     @Test
     void a_failing_set_leaves_the_device_as_it_was() throws Exception {
         device.close();
-        Path kept = savedLogins();
-        Files.writeString(
-                kept,
-                Pattern.compile("(?<=credential\":\")[^\"]+")
-                        .matcher(Files.readString(kept))
+        ShopFixture.editLogins(
+                folder,
+                saved -> Pattern.compile("(?<=credential\":\")[^\"]+")
+                        .matcher(saved)
                         .replaceFirst(token -> JobsWebhook.failingToken(server, token.group())));
         try (LogLines log = new LogLines(DIALER)) {
             openDevice();

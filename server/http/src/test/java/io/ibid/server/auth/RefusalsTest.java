@@ -304,10 +304,12 @@ final class RefusalsTest {
     }
 
     @Test
-    void writes_go_on_when_one_file_of_the_saved_login_is_damaged() throws IOException {
-        app.close();
-        Files.writeString(folder.resolve(ShopFixture.TILL).resolve("ditto_auth/logins"), "{");
-        restart(folder);
+    void writes_go_on_when_the_files_of_the_saved_login_are_damaged_in_turn() throws IOException {
+        for (String file : List.of("ditto_auth/logins", "ditto_auth/logins.copy", "ditto_auth/logins")) {
+            app.close();
+            Files.writeString(folder.resolve(ShopFixture.TILL).resolve(file), "{");
+            restart(folder);
+        }
         run("UPDATE jobs SET price = 1 WHERE _id = 1");
         assertThat(run("SELECT price FROM jobs WHERE _id = 1")).isEqualTo("[{price:1}]");
     }

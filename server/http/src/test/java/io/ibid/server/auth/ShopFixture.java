@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /**
  * Writes the folders of a till and its server for {@link StoredShopTest}. The till holds a login of 68 years, a refused
@@ -123,6 +124,13 @@ final class ShopFixture {
         till.updateTransportConfig(config -> config.setAllPeerToPeerEnabled(false));
         till.getAuth().setExpirationHandler((unused, left) -> CompletableFuture.completedStage(null));
         return till;
+    }
+
+    /** Edits the saved logins of the closed till, and deletes their copy, which would overrule the edit. */
+    static void editLogins(Path folder, UnaryOperator<String> edit) throws IOException {
+        Path logins = folder.resolve(TILL).resolve("ditto_auth/logins");
+        Files.writeString(logins, edit.apply(Files.readString(logins)));
+        Files.deleteIfExists(logins.resolveSibling("logins.copy"));
     }
 
     static void logIn(Ditto till) {

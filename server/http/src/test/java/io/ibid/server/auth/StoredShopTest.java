@@ -109,10 +109,9 @@ final class StoredShopTest {
 
     /** A login is stored by its server's address, and the recorded port may be taken. */
     private Ditto tillOf(RealServer server) throws IOException {
-        Path logins = folder.resolve(TILL).resolve("ditto_auth/logins");
         String url = ShopFixture.url(server);
-        Files.writeString(
-                logins, Files.readString(logins).replace(recordedUrl().replace("http", ""), url.replace("http", "")));
+        String recorded = recordedUrl();
+        ShopFixture.editLogins(folder, saved -> saved.replace(recorded.replace("http", ""), url.replace("http", "")));
         return ShopFixture.till(folder, url);
     }
 
