@@ -61,6 +61,12 @@ bundle() {
   node_modules/hermes-compiler/hermesc/linux64-bin/hermesc -w -O -emit-binary -out app.hbc app.js
 }
 
+hash_inputs() {
+  local class_path
+  IFS=: read -ra class_path <<<"$ibid"
+  find -L "$js" "$js/../../examples/react-native" "${class_path[@]}" -name node_modules -prune -o -type f -print0 | sort -z | xargs -0 cksum | cksum
+}
+
 if ! cmp -s "$here/runtime/pom.xml" fetched.xml; then
   fetch_runtime
   cp "$here/runtime/pom.xml" fetched.xml
@@ -70,6 +76,12 @@ if ! cmp -s "$here/package-lock.json" installed.json; then
   npm ci --loglevel=error
   cp package-lock.json installed.json
 fi
-compile_libraries
-compile_classes
-bundle
+# The tests of another JVM may be running the app, so it is replaced only if an input has changed.
+inputs=$(hash_inputs)
+if [[ ! -e built.sum || $inputs != "$(<built.sum)" ]]; then
+  rm -f built.sum
+  compile_libraries
+  compile_classes
+  bundle
+  echo "$inputs" >built.sum
+fi
