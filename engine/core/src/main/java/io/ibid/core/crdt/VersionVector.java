@@ -96,10 +96,14 @@ public final class VersionVector {
         if (this == other) {
             return true;
         }
+        int next = 0;
         for (int i = 0; i < actors.length; i++) {
-            if (Long.compareUnsigned(hlcs[i], other.get(actors[i])) > 0) {
+            // Two versions of a document share most actors, so the next entry usually saves a search.
+            int match = next < other.size() && other.actors[next].equals(actors[i]) ? next : other.indexOf(actors[i]);
+            if (match < 0 || Long.compareUnsigned(hlcs[i], other.hlcs[match]) > 0) {
                 return false;
             }
+            next = match + 1;
         }
         return true;
     }

@@ -52,6 +52,21 @@ class VersionVectorTest {
         }
     }
 
+    @Test
+    void a_long_vector_includes_each_selection_of_its_entries() {
+        VersionVector all = VersionVector.EMPTY;
+        for (int i = 0; i < 100; i++) {
+            all = all.with(new Dot(5, new Actor(0, 2 * i)));
+        }
+        Random random = new Random(1);
+        for (int i = 0; i < 200; i++) {
+            VersionVector some = all.filter(dot -> random.nextInt(4) > 0);
+            assertThat(some.isAtMost(all)).isTrue();
+            Dot missing = new Dot(i % 2 == 0 ? 6 : 1, new Actor(0, i));
+            assertThat(some.with(missing).isAtMost(all)).isFalse();
+        }
+    }
+
     private static VersionVector random(Random random) {
         VersionVector vv = VersionVector.EMPTY;
         for (int i = random.nextInt(5); i > 0; i--) {
