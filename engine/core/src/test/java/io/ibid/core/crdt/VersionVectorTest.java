@@ -56,7 +56,7 @@ class VersionVectorTest {
     void a_long_vector_includes_each_selection_of_its_entries() {
         VersionVector all = VersionVector.EMPTY;
         for (int i = 0; i < 100; i++) {
-            all = all.with(new Dot(5, new Actor(0, 2 * i)));
+            all = all.with(new Dot(5, new Actor(0, 2L * i)));
         }
         Random random = new Random(1);
         for (int i = 0; i < 200; i++) {
