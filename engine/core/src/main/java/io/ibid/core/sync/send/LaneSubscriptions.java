@@ -212,8 +212,9 @@ final class LaneSubscriptions {
         all.forEach(subscription -> subscription.onCut(commit));
     }
 
+    /** Searches from the end, because reconciliations finish in order, and each one that finishes asks again. */
     boolean isReconciling() {
-        return all.stream().anyMatch(RemoteSubscription::isReconciling);
+        return all.reversed().stream().anyMatch(RemoteSubscription::isReconciling);
     }
 
     boolean hasReopenedCollection() {
