@@ -59,7 +59,7 @@ class ReleaseTest {
                 + Files.readString(archive.home().resolve("docs/reference/packaging.md"));
         assertThat(release.toFile().list())
                 .filteredOn(name -> !name.equals("SHA256SUMS"))
-                .hasSize(16)
+                .hasSize(17)
                 .allMatch(name -> verified.contains(name + ": OK"))
                 .allMatch(name -> name.endsWith(".zip") || page.contains("`" + name + "`"));
     }
