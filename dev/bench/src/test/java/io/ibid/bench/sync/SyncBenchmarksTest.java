@@ -36,7 +36,7 @@ final class SyncBenchmarksTest {
     void a_first_sync_gives_a_line_for_its_speed_and_one_for_its_bytes() throws IOException, InterruptedException {
         List<Measurement> lines = new FirstSyncBenchmark("sync/test", 300).run(Settings.trial(folder));
         assertThat(lines).extracting(Measurement::reference).containsExactly("socket+rocksdb", "json");
-        assertThat(lines.get(0).value()).isPositive();
+        assertThat(lines.get(0).value()).isGreaterThanOrEqualTo(1.0);
         assertThat(lines.get(1).met()).isTrue();
         assertThat(lines.get(1).value()).isBetween(60.0, 240.0);
     }
