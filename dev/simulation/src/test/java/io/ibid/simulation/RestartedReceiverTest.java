@@ -8,6 +8,8 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backfill resumes after its receiver was killed. */
 class RestartedReceiverTest extends SessionFixture {
@@ -68,6 +70,23 @@ class RestartedReceiverTest extends SessionFixture {
         assertHasAllBikes(server);
         assertThat(sentTo(server)).isLessThan(COUNT * 5 / 4);
         assertThat(Lab.process(server).stagedBytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_device_defers_its_merges_only_while_it_saves_a_backfill(boolean isInterrupted) {
+        insertBikes(server);
+        lab.start(device, List.of(server), BIKES);
+        lab.run(KILL_MS);
+        assertThat(Lab.process(device).defersMerges()).isTrue();
+
+        if (isInterrupted) {
+            server.die(true);
+        }
+        lab.run(40_000);
+
+        assertThat(Lab.knows(device, "bikes", "b0")).isNotEqualTo(isInterrupted);
+        assertThat(Lab.process(device).defersMerges()).isFalse();
     }
 
     @Test

@@ -68,6 +68,7 @@ public final class PowerCutStorage implements Storage, Disk {
     private boolean hasFailedBatch;
 
     private boolean gone;
+    private boolean defersMerges;
 
     private @Nullable SortedDisk files;
 
@@ -203,6 +204,15 @@ public final class PowerCutStorage implements Storage, Disk {
     @Override
     public @Nullable BulkWrite startBulkWrite(long bytes) {
         return hasBulkWrites && bytes >= DiskThreshold.BULK_WRITE_BYTES.value() ? new BufferedBulkWrite(this) : null;
+    }
+
+    @Override
+    public synchronized void deferMerges(boolean isDeferred) {
+        defersMerges = isDeferred;
+    }
+
+    synchronized boolean defersMerges() {
+        return defersMerges;
     }
 
     /**

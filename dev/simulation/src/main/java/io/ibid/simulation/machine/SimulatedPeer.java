@@ -714,6 +714,10 @@ public final class SimulatedPeer {
                     + sizeOf(disk::snapshot, Keys.savedSegments(), Keys.savedBlock(Long.MAX_VALUE, 0));
         }
 
+        public boolean defersMerges() {
+            return disk instanceof PowerCutStorage storage && storage.defersMerges();
+        }
+
         /** Returns when a step last built the tables of a unit, or 0 if none has. */
         public long lastBuildStepUs() {
             return lastBuildStepUs;

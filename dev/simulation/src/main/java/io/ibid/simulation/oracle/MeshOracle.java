@@ -154,6 +154,9 @@ public final class MeshOracle {
                 throw new Violation(
                         "I11", peer.address() + " is quiet and has " + process.stagedBytes() + " bytes in scratch");
             }
+            if (process.defersMerges()) {
+                throw new Violation("I11", peer.address() + " is quiet and still defers its merges");
+            }
         }
         for (int number = 0; number < peers.size(); number++) {
             for (int other : conditions.population().dials().get(number)) {

@@ -45,6 +45,7 @@ import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.TombstoneTtl;
 import io.ibid.core.sync.progress.BackfillCounts;
 import io.ibid.core.sync.progress.Deliveries;
+import io.ibid.core.sync.progress.MergeDeferrals;
 import io.ibid.core.sync.progress.MisdatedDocuments;
 import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.progress.PeerRegistry;
@@ -107,9 +108,10 @@ public final class SyncEngine {
             SetWatcher setWatcher,
             Supplier<StatementOptions> statements) {
         ResumeTokenCache tokens = new ResumeTokenCache();
-        ProgressiveSync progressiveSync = new ProgressiveSync(
-                env.timers(), env.durable(), this::onProgressiveSyncStarted, this::onProgressiveSyncEnded);
-        this.receivers = new ReceiverRegistry(env, config, writer, tokens, progressiveSync);
+        MergeDeferrals merges = new MergeDeferrals(env.durable());
+        ProgressiveSync progressiveSync =
+                new ProgressiveSync(env.timers(), merges, this::onProgressiveSyncStarted, this::onProgressiveSyncEnded);
+        this.receivers = new ReceiverRegistry(env, config, writer, tokens, progressiveSync, merges);
         RoutingFields routing = new RoutingFields();
         BackfillCounts backfillCounts = new BackfillCounts();
         try (Published opened = published.get()) {

@@ -22,6 +22,7 @@ final class MergeDeferral {
     private final Path directory;
     private final RocksDB database;
     private final Executor thread;
+    private final Runnable checkpoint;
 
     private volatile boolean isDeferred;
 
@@ -36,9 +37,11 @@ final class MergeDeferral {
 
     /**
      * @param thread runs one task at a time; changing an option waits for the disk
+     * @param checkpoint flushes the memtable
      * @param isPaused whether RocksDB was opened without compactions, for lack of space
      */
-    MergeDeferral(Path directory, RocksDB database, Executor thread, boolean isPaused) {
+    MergeDeferral(Path directory, RocksDB database, Executor thread, Runnable checkpoint, boolean isPaused) {
+        this.checkpoint = checkpoint;
         this.isPaused = isPaused;
         this.lacksSpace = isPaused;
         this.directory = directory;
@@ -80,6 +83,9 @@ final class MergeDeferral {
         try {
             boolean pauses = shouldPause();
             if (pauses != isPaused) {
+                if (isPaused && Flushes.haveSpace(directory, database)) {
+                    checkpoint.run(); // a compaction drops only the values whose removals are in files
+                }
                 database.setOptions(MutableColumnFamilyOptions.builder()
                         .setDisableAutoCompactions(pauses)
                         .build());

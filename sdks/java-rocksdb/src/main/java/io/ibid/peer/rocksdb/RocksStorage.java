@@ -149,7 +149,11 @@ public final class RocksStorage implements Storage {
                 this::recordSyncedEnd);
         reclaimer.opened();
         merges = new MergeDeferral(
-                this.directory, database, reclaimer::execute, settings.options.disableAutoCompactions());
+                this.directory,
+                database,
+                reclaimer::execute,
+                this::checkpoint,
+                settings.options.disableAutoCompactions());
 
         eraser = new Eraser(this.directory, database, this::checkpoint);
         eraser.opened();

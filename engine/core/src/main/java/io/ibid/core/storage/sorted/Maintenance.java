@@ -33,6 +33,7 @@ final class Maintenance {
     private final Runnable overdraftListener = this::onOverdraft;
     private final AtomicLong bytesSinceReview = new AtomicLong();
     private final AtomicBoolean isEraseRequested = new AtomicBoolean();
+    private volatile boolean isDeferralRequested;
 
     /**
      * Held while a request is recorded, so that the end of an earlier erasure cannot overwrite it. Taken after
@@ -107,6 +108,16 @@ final class Maintenance {
         merge.schedule(0);
     }
 
+    void deferMerges(boolean isDeferred) {
+        if (isDeferralRequested != isDeferred) {
+            isDeferralRequested = isDeferred;
+            if (isDeferred) {
+                merges.setDeferred(true);
+            }
+            scheduleMerge();
+        }
+    }
+
     private void scheduleReview() {
         review.schedule(DiskThreshold.RECLAIM_DELAY_MS.startTimer());
     }
@@ -151,6 +162,13 @@ final class Maintenance {
 
     /** Returns false if there was nothing to do. */
     private boolean step() throws IOException {
+        try {
+            if (merges.isDeferred() && !isDeferralRequested) {
+                reclaim(); // before another merge copies what was removed meanwhile
+            }
+        } finally {
+            merges.setDeferred(isDeferralRequested);
+        }
         if (isEraseRequested.get()) {
             recordErasing();
             if (erasure == Erasure.IDLE) {

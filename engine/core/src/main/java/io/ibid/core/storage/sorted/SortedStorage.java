@@ -326,10 +326,7 @@ public final class SortedStorage implements Storage {
 
     @Override
     public void deferMerges(boolean isDeferred) {
-        if (merges.isDeferred() != isDeferred) {
-            merges.setDeferred(isDeferred);
-            maintenance.scheduleMerge();
-        }
+        maintenance.deferMerges(isDeferred);
     }
 
     @Override

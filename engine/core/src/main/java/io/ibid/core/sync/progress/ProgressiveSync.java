@@ -2,7 +2,6 @@ package io.ibid.core.sync.progress;
 
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.Timers;
-import io.ibid.core.storage.Storage;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.threshold.SyncThreshold;
@@ -41,7 +40,7 @@ public final class ProgressiveSync {
     }
 
     private final Timers timers;
-    private final Storage storage;
+    private final MergeDeferrals merges;
     private final Runnable onStart;
     private final Runnable onEnd;
     private final SortedSet<QueryKey> queries = new TreeSet<>();
@@ -49,13 +48,12 @@ public final class ProgressiveSync {
     private Phase phase = new Phase.Inactive();
 
     /**
-     * @param storage defers its merges during a progressive sync, or it would rewrite the earlier batches again and
-     *     again
+     * @param merges are deferred during a progressive sync, or they would rewrite the earlier batches again and again
      * @param onStart called before the first batch of a query becomes visible
      * @param onEnd called when units need not be withheld any longer
      */
-    public ProgressiveSync(Timers timers, Storage storage, Runnable onStart, Runnable onEnd) {
-        this.storage = storage;
+    public ProgressiveSync(Timers timers, MergeDeferrals merges, Runnable onStart, Runnable onEnd) {
+        this.merges = merges;
         this.timers = timers;
         this.onStart = onStart;
         this.onEnd = onEnd;
@@ -128,7 +126,7 @@ public final class ProgressiveSync {
             awaiting.timeout().cancel();
         }
         phase = phase.transitionTo(next, this);
-        storage.deferMerges(!(phase instanceof Phase.Inactive));
+        merges.set(this, !(phase instanceof Phase.Inactive));
     }
 
     /** Returns a copy of the queries that are partly visible. */

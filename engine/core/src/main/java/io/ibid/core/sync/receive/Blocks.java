@@ -8,10 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data of a {@link Segment}: consecutive {@link StagedBlock}s, the first ones in memory and the rest spilled to the
- * scratch storage. Those of an earlier process are in the store. Several segments may share them. The loop adds blocks;
+ * scratch storage. Those of an earlier process or a saved backfill are read from the store. Several segments may share them. The loop adds blocks;
  * once it has stopped, other threads may read.
  */
 final class Blocks {
@@ -22,7 +23,9 @@ final class Blocks {
     /** The prefix of its keys in the scratch storage. */
     private final long id;
 
-    private final List<Slab.Slice> inMemory = new ArrayList<>(1);
+    /** Null once the blocks are read from the store. */
+    private volatile @Nullable List<Slab.Slice> inMemory;
+
     private int spilledCount;
     private long bytes;
     private int owners = 1;
@@ -34,6 +37,7 @@ final class Blocks {
         this.memory = memory;
         this.storage = memory.storage();
         this.id = storage.newSegmentId();
+        this.inMemory = new ArrayList<>(1);
     }
 
     Blocks(StagingStorage storage, SavedSegment saved) {
@@ -66,11 +70,24 @@ final class Blocks {
     }
 
     int size() {
-        return isRestored() ? savedCount : inMemory.size() + spilledCount;
+        List<Slab.Slice> slices = inMemory;
+        return slices == null ? savedCount : slices.size() + spilledCount;
     }
 
-    private boolean isRestored() {
-        return inMemory.isEmpty() && spilledCount == 0;
+    /** Leaves the memory to later blocks, which then need not spill. The store must have all blocks. */
+    void releaseMemory() {
+        if (!isSaved()) {
+            throw new AssertionError("the staged blocks " + id + " leave the memory although they are not saved");
+        }
+        releaseSlices();
+    }
+
+    private void releaseSlices() {
+        List<Slab.Slice> slices = inMemory;
+        inMemory = null;
+        for (int i = 0; slices != null && i < slices.size(); i++) {
+            memory.release(slices.get(i));
+        }
     }
 
     /**
@@ -78,14 +95,15 @@ final class Blocks {
      *     used up
      */
     void add(byte[] block, Supplier<Batch> spill) {
-        if (owners != 1 || isSaved()) {
+        List<Slab.Slice> slices = inMemory;
+        if (owners != 1 || isSaved() || slices == null) {
             throw new AssertionError("the staged blocks " + id + " grow although they are shared, saved or freed");
         }
         bytes += block.length;
         storage.quota().add(block.length);
         Slab.Slice kept = spilledCount == 0 ? memory.tryKeep(block) : null;
         if (kept != null) {
-            inMemory.add(kept);
+            slices.add(kept);
         } else {
             spill.get().put(scratchKey(spilledCount++), block);
         }
@@ -96,15 +114,16 @@ final class Blocks {
     }
 
     byte[] read(int number) {
-        if (isRestored()) {
+        List<Slab.Slice> slices = inMemory;
+        if (slices == null) {
             return storage.readSaved(id, number);
         }
-        if (number < inMemory.size()) {
-            return inMemory.get(number).read();
+        if (number < slices.size()) {
+            return slices.get(number).read();
         }
         try (Snapshot snapshot = storage.snapshot()) {
             return Objects.requireNonNull(
-                    snapshot.get(scratchKey(number - inMemory.size())),
+                    snapshot.get(scratchKey(number - slices.size())),
                     "a staged block is missing in the scratch storage");
         }
     }
@@ -129,12 +148,10 @@ final class Blocks {
         if (owners > 0) {
             return;
         }
-        for (int i = 0; i < inMemory.size(); i++) {
-            memory.release(inMemory.get(i));
-        }
+        releaseSlices();
         storage.quota().remove(bytes);
         if (isSaved()) {
-            storage.removeSaved(SavedSegment.removals(id, size()));
+            storage.removeSaved(SavedSegment.removals(id, savedCount));
         }
         for (long index = 0; index < spilledCount; index++) {
             storage.remove(scratchKey(index));

@@ -18,6 +18,7 @@ import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.progress.BackfillCounts;
 import io.ibid.core.sync.progress.BackfillHistory;
 import io.ibid.core.sync.progress.EvictionPosition;
+import io.ibid.core.sync.progress.MergeDeferrals;
 import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.progress.ResumeTokenCache;
@@ -68,11 +69,16 @@ public final class ReceiverRegistry {
     private @Nullable SetMembers setsDraft;
 
     public ReceiverRegistry(
-            Env env, SyncConfig config, Writer writer, ResumeTokenCache tokens, ProgressiveSync progressiveSync) {
+            Env env,
+            SyncConfig config,
+            Writer writer,
+            ResumeTokenCache tokens,
+            ProgressiveSync progressiveSync,
+            MergeDeferrals merges) {
         this.tokens = tokens;
         this.progressiveSync = progressiveSync;
         this.history = new BackfillHistory(progressiveSync);
-        this.staging = new StagingStorage(env, config, writer);
+        this.staging = new StagingStorage(env, config, writer, merges);
         this.interrupted = new InterruptedTransfers(env.timers());
     }
 

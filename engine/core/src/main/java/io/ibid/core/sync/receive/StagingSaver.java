@@ -51,6 +51,9 @@ final class StagingSaver {
      */
     private static final int SHORT_BACKFILL_DIVISOR = 4;
 
+    /** A save takes at least this fraction of the earlier ones, so that a large backfill adds few files to the store. */
+    private static final int SAVES_PER_SIZE = 16;
+
     private final ReceiveContext context;
     private final ReceiveLanes lanes;
     private final LocalSubscriptions queries;
@@ -75,6 +78,9 @@ final class StagingSaver {
     private boolean followsBackfills;
 
     private boolean isSavingBackfill;
+
+    /** How much of this transfer's backfills this session has saved. */
+    private long savedBackfillBytes;
 
     /**
      * @param staged shares all segments that the session has staged
@@ -151,7 +157,9 @@ final class StagingSaver {
         for (ReceiveLane lane : lanes.backfills()) {
             List<Segment> flushed = lane.isStaging() ? lane.staging().flushed() : List.of();
             List<Segment> picked = pickUnsaved(flushed, SyncThreshold.STAGING_SAVE_BYTES::isExceededBy);
-            if (SyncThreshold.STAGING_SAVE_STEP_BYTES.isExceededBy(bytesOf(picked))) {
+            long bytes = bytesOf(picked);
+            if (SyncThreshold.STAGING_SAVE_STEP_BYTES.isExceededBy(bytes)
+                    && bytes >= SyncThreshold.STAGING_SAVE_BYTES.cap(savedBackfillBytes / SAVES_PER_SIZE)) {
                 saveBackfill(lane, flushed.subList(0, flushed.indexOf(picked.getLast()) + 1), picked);
                 return;
             }
@@ -179,9 +187,16 @@ final class StagingSaver {
         }
         List<Segment> shares = unsaved.stream().map(Segment::share).toList();
         isSavingBackfill = true;
+        savedBackfillBytes += bytesOf(unsaved);
+        if (!context.host().config().isServer()) { // all commits of a busy server would become bulk writes
+            context.registry().staging().deferMerges(this);
+        }
         submit(shares, checkpoint, isSaved -> {
             isSavingBackfill = false;
             followsBackfills &= isSaved;
+            if (isSaved) {
+                shares.forEach(segment -> segment.blocks().releaseMemory());
+            }
             shares.forEach(Segment::discard);
             context.session().event(this::saveBackfills);
         });
@@ -199,9 +214,11 @@ final class StagingSaver {
         }
         backoff.reset();
         followsBackfills = false;
+        savedBackfillBytes = 0;
         List<Segment> discarded = partialEntries;
         partialEntries = List.of();
         discarded.forEach(Segment::discard);
+        context.registry().staging().resumeMerges(this);
     }
 
     /** Called when the session has ended, with the segments that it leaves to the next session. */

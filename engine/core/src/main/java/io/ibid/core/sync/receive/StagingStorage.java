@@ -16,6 +16,7 @@ import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.sync.context.SyncConfig;
+import io.ibid.core.sync.progress.MergeDeferrals;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
 import java.util.ArrayDeque;
@@ -38,6 +39,7 @@ final class StagingStorage {
     private final Storage scratch;
     private final Storage durable;
     private final Writer writer;
+    private final MergeDeferrals merges;
     private final Offload offload;
     private final Timers timers;
     private final MemoryAccount memory;
@@ -62,7 +64,8 @@ final class StagingStorage {
 
     private record Write(Batch batch, boolean isRemoval, Consumer<@Nullable Throwable> done) {}
 
-    StagingStorage(Env env, SyncConfig config, Writer writer) {
+    StagingStorage(Env env, SyncConfig config, Writer writer, MergeDeferrals merges) {
+        this.merges = merges;
         this.durable = env.durable();
         this.writer = writer;
         this.scratch = env.scratch();
@@ -194,6 +197,22 @@ final class StagingStorage {
             });
         }
         removals.addAll(rows);
+    }
+
+    /** Makes the following saves bulk writes that no merge rewrites, so that the disk gets each of their bytes once. */
+    void deferMerges(StagingSaver saver) {
+        merges.set(saver, true);
+    }
+
+    /**
+     * Ends the deferral once the pending removals are published. The merges then drop the saved rows, which they would
+     * copy for as long as a snapshot shows them.
+     */
+    void resumeMerges(StagingSaver saver) {
+        if (merges.has(saver)) {
+            timers.after(
+                    0, () -> writer.submit(head -> head.localState(List.of()), decided -> merges.set(saver, false)));
+        }
     }
 
     Allowance newAllowance() {

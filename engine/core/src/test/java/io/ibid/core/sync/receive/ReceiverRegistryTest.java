@@ -21,6 +21,7 @@ import io.ibid.core.store.Writer;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SyncConfig;
+import io.ibid.core.sync.progress.MergeDeferrals;
 import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.sync.progress.ResumeTokenCache;
 import io.ibid.core.sync.subscription.QueryKey;
@@ -51,8 +52,9 @@ class ReceiverRegistryTest {
         return () -> runningTimers.remove(task);
     };
     private final MemoryAccounts memory = MemoryAccounts.ofHeap(1 << 30);
+    private final MergeDeferrals merges = new MergeDeferrals(new MemoryStorage());
     private final ProgressiveSync progressive =
-            new ProgressiveSync(timers, new MemoryStorage(), () -> {}, () -> calls.add("progressive sync ended"));
+            new ProgressiveSync(timers, merges, () -> {}, () -> calls.add("progressive sync ended"));
     private final ReceiverRegistry registry = new ReceiverRegistry(
             new Env(
                     recording(Clock.class, "clock"),
@@ -70,7 +72,8 @@ class ReceiverRegistryTest {
             SyncConfig.of("t", PEER, false),
             recording(Writer.class, "writer"),
             new ResumeTokenCache(),
-            progressive);
+            progressive,
+            merges);
     private final SessionContext older = recording(SessionContext.class, "older");
     private final SessionContext newer = recording(SessionContext.class, "newer");
 

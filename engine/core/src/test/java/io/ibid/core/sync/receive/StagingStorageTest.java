@@ -40,6 +40,7 @@ class StagingStorageTest {
                     new MemoryStorage(),
                     MemoryAccounts.ofHeap(1 << 30)),
             SyncConfig.of("t", PeerKey.of(new byte[PeerKey.LENGTH]), false),
+            null,
             null);
 
     private static byte[] key(int number) {
