@@ -22,8 +22,8 @@ public interface CheckedPhase<P extends CheckedPhase<P>> {
     }
 
     /**
-     * Whether the machine changes its phase with every change that syncs. Such transitions are logged at TRACE, because
-     * DEBUG goes to the log files.
+     * Whether the machine changes its phase with every change that syncs, or a session has thousands of such machines.
+     * Such transitions are logged at TRACE, because DEBUG goes to the log files.
      */
     default boolean isOnHotPath() {
         return false;

@@ -79,8 +79,9 @@ final class LaneSubscriptions {
     }
 
     void removeAll(List<Long> ids) {
+        Set<Long> removed = new TreeSet<>(ids);
         List<RemoteSubscription> kept = all.stream()
-                .filter(subscription -> !ids.contains(subscription.id()))
+                .filter(subscription -> !removed.contains(subscription.id()))
                 .toList();
         if (kept.size() < all.size()) {
             index(kept);

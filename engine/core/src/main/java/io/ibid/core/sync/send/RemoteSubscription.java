@@ -9,6 +9,8 @@ import io.ibid.core.sync.subscription.Selection;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.DocumentId;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +60,11 @@ final class RemoteSubscription {
                 case RECONCILED, BACKFILLING, RESUMED -> next == LIVE;
                 case LIVE -> false;
             };
+        }
+
+        @Override
+        public boolean isOnHotPath() {
+            return true;
         }
     }
 
@@ -197,6 +204,14 @@ final class RemoteSubscription {
     }
 
     // ---- state
+
+    /** Returns the subscriptions that have one of the ids. Both lists may have thousands of elements. */
+    static List<RemoteSubscription> withIds(List<RemoteSubscription> subscriptions, List<Long> ids) {
+        Set<Long> wanted = new TreeSet<>(ids);
+        return subscriptions.stream()
+                .filter(subscription -> wanted.contains(subscription.id))
+                .toList();
+    }
 
     long id() {
         return id;

@@ -221,12 +221,8 @@ final class RemoteSubscriptions {
     /** Resets all subscriptions, but lets those that the token covers keep its position in the other collections. */
     void resetCollections(List<String> changed, Message.Resume token, long head) {
         KeptPosition position = new KeptPosition(token.commit(), new TreeSet<>(changed));
-        for (RemoteSubscription subscription : all) {
-            subscription.reset(head);
-            if (token.queries().contains(subscription.id())) {
-                subscription.keep(position);
-            }
-        }
+        all.forEach(subscription -> subscription.reset(head));
+        RemoteSubscription.withIds(all, token.queries()).forEach(subscription -> subscription.keep(position));
     }
 
     void distrustOriginsUpTo(long head, long uncovered) {

@@ -2,8 +2,9 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.sync.wire.Message;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
 /**
@@ -101,7 +102,7 @@ record ResumePlan(
             // depends on.
             return List.of(new Start(Lane.REOPENED, waiting, Reason.SCOPE_OPENED));
         }
-        if (waiting.stream().noneMatch(subscription -> resume.queries().contains(subscription.id()))) {
+        if (RemoteSubscription.withIds(waiting, resume.queries()).isEmpty()) {
             return fromCheckpoints(1);
         }
         // RESET has hit a complete subscription. All backfills share one lane, so that none finishes before it.
@@ -123,15 +124,14 @@ record ResumePlan(
         List<RemoteSubscription> rest = new ArrayList<>(waiting);
         for (int i = 0; i < resume.backfills().size(); i++) {
             Message.BackfillOffer offer = resume.backfills().get(i);
-            List<RemoteSubscription> members = rest.stream()
-                    .filter(subscription -> offer.queries().contains(subscription.id()))
-                    .toList();
+            List<RemoteSubscription> members = RemoteSubscription.withIds(rest, offer.queries());
             if (members.size() == offer.queries().size()
                     && members.size() >= membersMin
                     && !splitsAnotherBackfill(offer)
                     && isValid.test(offer, members)) {
                 starts.add(new Start(Lane.BACKFILL, members, Reason.CHECKPOINT, i + 1));
-                rest.removeAll(members);
+                Set<Long> resumed = new TreeSet<>(offer.queries());
+                rest.removeIf(subscription -> resumed.contains(subscription.id()));
             }
         }
         if (!rest.isEmpty()) {
@@ -147,12 +147,9 @@ record ResumePlan(
      */
     private boolean splitsAnotherBackfill(Message.BackfillOffer offer) {
         for (Message.BackfillOffer other : resume.backfills()) {
-            List<Long> together = waiting.stream()
-                    .map(RemoteSubscription::id)
-                    .filter(other.queries()::contains)
-                    .toList();
-            if (!Collections.disjoint(offer.queries(), together)
-                    && !offer.queries().containsAll(together)) {
+            List<RemoteSubscription> together = RemoteSubscription.withIds(waiting, other.queries());
+            int offered = RemoteSubscription.withIds(together, offer.queries()).size();
+            if (offered > 0 && offered < together.size()) {
                 return true;
             }
         }

@@ -46,9 +46,7 @@ final class Resumption {
         if (rejected.isEmpty()) {
             return null;
         }
-        SortedSet<String> covered = collectionsOf(subscriptions.stream()
-                .filter(subscription -> resume.queries().contains(subscription.id()))
-                .toList());
+        SortedSet<String> covered = collectionsOf(RemoteSubscription.withIds(subscriptions, resume.queries()));
         boolean sparesToken = collections != null && covered != null && Collections.disjoint(covered, rejected);
         // After RESET(rights), a server reconciles only the named collections, so the token must cover the others.
         boolean hasNewWildcard = collections == null && covered != null;

@@ -32,6 +32,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -484,7 +485,7 @@ public final class Sender {
                 ? BacklogEstimate.NOTHING
                 : BacklogEstimate.forResumeOk(snapshot, start, remote.storeId(), context.readable());
         List<Long> others = new ArrayList<>(lane == lanes.live() ? List.of() : members.ids());
-        others.removeAll(toReconcile);
+        others.removeAll(new TreeSet<>(toReconcile));
         session.send(new Message.ResumeOk(
                 subscriptions.revision(),
                 lane.number(),
