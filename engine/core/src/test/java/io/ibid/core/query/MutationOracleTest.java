@@ -45,7 +45,8 @@ public class MutationOracleTest {
     /** The mistakes that the reference does not look for. {@link MistakenMutationTest} has their rules. */
     static final Pattern MISTAKE = Pattern.compile("a missing field is not NULL|so this list excludes nothing"
             + "|would remove (an element of|\\S*[.\\[])|because an operand is NULL|would hide|would start from 0"
-            + "|the field of that name holds no string|key of an object must be a string|would lack this value");
+            + "|the field of that name holds no string|key of an object must be a string|would lack this value"
+            + "|write NOT IN|\\(\\) never returns");
 
     private final Coverage coverage = new Coverage();
     private int changed;
@@ -162,7 +163,9 @@ public class MutationOracleTest {
         }
         Command command = Parser.parse(text);
         coverage.add(command);
-        count(new Preparation(text, options(strict)), command, database);
+        if (refusal == null || !refusal.getMessage().contains("() never returns")) { // such a statement has no program
+            count(new Preparation(text, options(strict)), command, database);
+        }
         NaiveStore after = before.copy();
         NaiveStore.Outcome expected;
         List<Value> ids = answers.isEmpty() ? List.of() : answers.getFirst().ids;

@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import java.util.stream.Stream;
 import static io.ibid.core.query.NaiveOperators.arithmetic;
 
 import io.ibid.core.query.syntax.Command.FieldDefinition;
@@ -28,6 +29,8 @@ final class NaiveDocument {
         private final Map<FieldType, Long> times = new LinkedHashMap<>();
         private final TreeMap<String, Field> children = new TreeMap<>();
         private long marker = NEVER;
+        /** The register's earlier values that a save has not read, the newest first. */
+        private List<Value> siblings = List.of();
 
         private long time(FieldType type) {
             return type != FieldType.MAP
@@ -102,6 +105,7 @@ final class NaiveDocument {
             copy.values.putAll(values);
             copy.times.putAll(times);
             copy.marker = marker;
+            copy.siblings = siblings;
             children.forEach((name, child) -> copy.children.put(name, child.copy()));
             return copy;
         }
@@ -156,6 +160,25 @@ final class NaiveDocument {
         Field field = at(path);
         field.values.put(type, value);
         field.times.put(type, time);
+        field.siblings = type == FieldType.REGISTER ? List.of() : field.siblings;
+    }
+
+    /** Returns the register's value and its siblings. */
+    List<Value> registers(List<String> path) {
+        Field field = at(path);
+        Value shown = field.values.get(FieldType.REGISTER);
+        return shown == null
+                ? List.of()
+                : Stream.concat(Stream.of(shown), field.siblings.stream()).toList();
+    }
+
+    void setRegisters(List<String> path, List<Value> values, long time) {
+        if (values.isEmpty()) {
+            unset(path, FieldType.REGISTER);
+        } else {
+            set(path, FieldType.REGISTER, values.getFirst(), time);
+            at(path).siblings = values.subList(1, values.size());
+        }
     }
 
     /** Lets a counter continue the plain number that the statement sees. */

@@ -67,6 +67,23 @@ record NaiveFields(List<FieldDefinition> definitions, boolean strict, long time)
         };
     }
 
+    /** Assigns the value, but leaves each undeclared counter alone that shows its number. */
+    void upsert(NaiveDocument document, List<String> path, Value value) {
+        NaiveDocument.Field field = document.at(path);
+        FieldType shown = field.shownType(null, false);
+        boolean isUndeclaredCounter = shown != null && shown.isCounter() && !strict && definition(path) == null;
+        if (shown == FieldType.MAP
+                && type(path, value) == FieldType.MAP
+                && value instanceof Value.Struct fields
+                && !fields.isEmpty()) {
+            for (int i = 0; i < fields.size(); i++) {
+                upsert(document, child(path, fields.name(i)), fields.value(i));
+            }
+        } else if (!isUndeclaredCounter || ValueOrder.compare(field.shown(null, false), value) != 0) {
+            assign(document, path, value);
+        }
+    }
+
     void assign(NaiveDocument document, List<String> path, Value value) {
         FieldType counter = definition(path) == null ? document.at(path).counter() : null;
         Value count = counter == null ? null : count(counter, value);

@@ -1,5 +1,6 @@
 package io.ibid.core.query;
 
+import java.util.stream.Stream;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Command.Assignment;
@@ -161,7 +162,7 @@ final class NaiveStore {
     private static void assign(NaiveDocument written, Value.Struct document, NaiveFields fields) {
         for (int i = 0; i < document.size(); i++) {
             if (!document.name(i).equals("_id")) {
-                fields.assign(written, List.of(document.name(i)), document.value(i));
+                fields.upsert(written, List.of(document.name(i)), document.value(i));
             }
         }
     }
@@ -211,10 +212,16 @@ final class NaiveStore {
                 if (isSame(value, read.get(name)) || isSame(value, stored.get(name))) {
                     continue;
                 }
+                // A value that the save has not read stays, as a sibling or in place of a removed one.
+                Stream<Value> unread = document.registers(List.of(name)).stream()
+                        .filter(other -> !isSame(other, read.get(name)) && !isSame(other, value));
                 if (!value.equals(Value.MISSING)) {
-                    fields.assign(document, List.of(name), value);
+                    document.setRegisters(
+                            List.of(name),
+                            Stream.concat(Stream.of(value), unread).toList(),
+                            fields.time());
                 } else if (isSame(read.get(name), stored.get(name))) {
-                    unset(document, List.of(name), fields); // a field that has changed since the read stays
+                    document.setRegisters(List.of(name), unread.toList(), fields.time());
                 }
             }
         }
@@ -329,7 +336,7 @@ final class NaiveStore {
             document.unset(path, FieldType.MAP);
             document.mark(path, time);
         } else {
-            document.set(path, FieldType.REGISTER, Value.NULL, time);
+            fields.assign(document, path, Value.NULL);
         }
     }
 

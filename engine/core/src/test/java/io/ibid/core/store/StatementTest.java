@@ -124,6 +124,18 @@ class StatementTest {
     }
 
     @Test
+    void an_upsert_of_an_unchanged_nested_counter_leaves_no_empty_map() {
+        run("INSERT INTO c DOCUMENTS ({'_id':'x'})");
+        run("UPDATE c APPLY obj.n INCREMENT BY 2");
+        run("INSERT INTO c DOCUMENTS ({'_id':'x','obj':{'n':2}}) ON ID CONFLICT DO UPDATE");
+        assertThat(x()).isEqualTo("{\"obj\":{\"n\":2}}");
+
+        run("UPDATE c UNSET obj.n");
+
+        assertThat(x()).isEqualTo("{}");
+    }
+
+    @Test
     void strict_mode_treats_undeclared_fields_as_registers() {
         options = StatementOptions.STRICT;
         start("{'a':1}");

@@ -76,8 +76,10 @@ public record TypedFields(
                 changed = changed.with(name, Value.MISSING);
             } else if (type == FieldType.MAP
                     && fields.value(i) instanceof Value.Struct inner
+                    && !inner.isEmpty()
                     && type(path, inner) == FieldType.MAP) {
-                changed = changed.with(name, withoutShownCounts(inner, shown, path));
+                Value.Struct rest = withoutShownCounts(inner, shown, path);
+                changed = changed.with(name, rest.isEmpty() ? Value.MISSING : rest); // {} would write a marker
             }
         }
         return changed;
