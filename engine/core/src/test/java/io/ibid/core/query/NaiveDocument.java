@@ -1,6 +1,5 @@
 package io.ibid.core.query;
 
-import java.util.stream.Stream;
 import static io.ibid.core.query.NaiveOperators.arithmetic;
 
 import io.ibid.core.query.syntax.Command.FieldDefinition;
@@ -11,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

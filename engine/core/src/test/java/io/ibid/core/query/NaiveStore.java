@@ -1,6 +1,5 @@
 package io.ibid.core.query;
 
-import java.util.stream.Stream;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Command.Assignment;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
