@@ -1,9 +1,9 @@
 import type { Ditto } from '@ibid/sdk';
-import { useQuery, useSyncStatus } from '@ibid/sdk/react';
+import { useQuery, useSyncStatus, useUser } from '@ibid/sdk/react';
 import { useSyncSwitch } from './database';
 
 /** People share a device, and the status's own count includes the work of its earlier users. */
-const WAITING = "SELECT COUNT(*) AS total FROM system:undelivered WHERE reason = 'waiting'";
+const WAITING = "SELECT COUNT(*) AS total FROM system:undelivered WHERE reason = 'waiting' AND user_id = :user";
 
 const CONNECTIONS = {
   online: { text: 'Online', tone: '' },
@@ -12,13 +12,14 @@ const CONNECTIONS = {
   loginRejected: { text: 'Login rejected', tone: 'refused' },
 };
 
-export async function countWaiting({ store }: Ditto): Promise<number> {
-  return (await store.execute<{ total: number }>(WAITING)).items[0].value.total;
+export async function countWaiting({ auth, store }: Ditto): Promise<number> {
+  return (await store.execute<{ total: number }>(WAITING, { user: auth.userID })).items[0].value.total;
 }
 
 export function SyncBadge() {
   const { connection, refused } = useSyncStatus();
-  const waiting = useQuery<{ total: number }>(WAITING).data.at(0)?.total ?? 0;
+  const { userID: user } = useUser();
+  const waiting = useQuery<{ total: number }>(WAITING, { user }).data.at(0)?.total ?? 0;
   const { text, tone } = CONNECTIONS[connection];
   return (
     <p role="status" className={`badge ${refused.length > 0 ? 'refused' : tone}`}>
