@@ -28,7 +28,7 @@ function appWithScriptIn(folder) {
 
 test("a browser's download does not grow by a quarter without a decision", () => {
   const releasedBytes = 1_183_585; // of 0.5.0
-  const decidedBytes = 290_424 + 30_000; // no optimizer of our own, and the safe defaults
+  const decidedBytes = 290_424 + 20_000; // no optimizer of our own, and the safe defaults
   const bytes = ['index.js', 'ibid-worker.js', 'ibid.wasm']
     .map((file) => brotliCompressSync(readFileSync(join(project(), DIST, file))).length)
     .reduce((sum, size) => sum + size);
