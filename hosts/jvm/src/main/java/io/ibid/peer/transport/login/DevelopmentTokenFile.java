@@ -74,7 +74,7 @@ public record DevelopmentTokenFile(Path file) {
     /** Holds a lock, so that servers which start at the same moment agree on one token. */
     private static synchronized String readOrWrite(DevelopmentTokenFile token, String generated) throws IOException {
         Path file = token.file;
-        // This is the JDK's home for a user who has none. Windows cannot parse it as a path.
+        // The JDK reports "?" for a user without a home. It is compared as text, because Windows rejects such a path.
         if (!file.isAbsolute() && file.getName(0).toString().equals("?")) {
             throw new IOException("this user has no home folder");
         }
